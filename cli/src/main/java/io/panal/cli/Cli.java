@@ -28,7 +28,7 @@ import java.util.Optional;
 /// The command line as a function from arguments to an exit code.
 public final class Cli {
     /// The exit code that a shell reports for a program ended by SIGPIPE, such as the docker client.
-    private static final int CLOSED_OUTPUT = 128 + 13;
+    private static final int SIGPIPE_EXIT_CODE = 128 + 13;
 
     private static final String OPTIONS = """
                 --config string      Location of client config files (default "~/.docker")
@@ -53,18 +53,18 @@ public final class Cli {
     private final CommandLine commandLine;
     private final Dependencies surroundings;
 
-    /// @param outside commands of other modules, in the order of the help
-    public Cli(List<Subcommand> outside) {
-        this(outside, Dependencies.REAL);
+    /// @param extraCommands commands of other modules, in the order of the help
+    public Cli(List<Subcommand> extraCommands) {
+        this(extraCommands, Dependencies.REAL);
     }
 
-    /// @param outside commands of other modules, in the order of the help
+    /// @param extraCommands commands of other modules, in the order of the help
     /// @param surroundings replacements for a simulated cluster
-    public Cli(List<Subcommand> outside, Dependencies surroundings) {
+    public Cli(List<Subcommand> extraCommands, Dependencies surroundings) {
         this.surroundings = surroundings;
-        Commands commands = new Commands(outside);
+        Commands commands = new Commands(extraCommands);
         List<String> more = new ArrayList<>();
-        for (Subcommand command : outside) {
+        for (Subcommand command : extraCommands) {
             more.add(command.name());
         }
         CommandLine.Sections sections = more.isEmpty()
@@ -91,7 +91,7 @@ public final class Cli {
                     System.getenv(),
                     new Streams(new FileInputStream(FileDescriptor.in), out, err, StandardStreams.isTerminal(1)));
         } catch (FailFastOutput.Closed _) {
-            return CLOSED_OUTPUT;
+            return SIGPIPE_EXIT_CODE;
         }
     }
 

@@ -24,13 +24,13 @@ import java.util.Map;
 /// Runs frequent commands once against a fake daemon, so that the class cache contains their classes. The results
 /// are discarded.
 public final class CommandWarmUp {
-    private static final String NODE = """
+    private static final String SAMPLE_NODE = """
             {"ID":"a1","Version":{"Index":1},"CreatedAt":"2026-01-01T00:00:00.5Z","UpdatedAt":"2026-01-01T00:00:00Z",
             "Spec":{"Labels":{"a":"b"},"Role":"manager","Availability":"active"},"Description":{"Hostname":"h",
             "Platform":{"Architecture":"x86_64","OS":"linux"},"Resources":{"NanoCPUs":2000000000,"MemoryBytes":1024},
             "Engine":{"EngineVersion":"1"}},"Status":{"State":"ready","Addr":"10.0.0.1"},
             "ManagerStatus":{"Leader":true,"Reachability":"reachable","Addr":"10.0.0.1:2377"}}""";
-    private static final String SERVICE = """
+    private static final String SAMPLE_SERVICE = """
             {"ID":"s1","Version":{"Index":1},"CreatedAt":"2026-01-01T00:00:00.5Z","UpdatedAt":"2026-01-01T00:00:00Z",
             "Spec":{"Name":"web","Labels":{},"TaskTemplate":{"ContainerSpec":{"Image":"nginx:1@sha256:0",
             "Env":["A=B"]},"Resources":{},"ForceUpdate":0},"Mode":{"Replicated":{"Replicas":1}},
@@ -38,12 +38,12 @@ public final class CommandWarmUp {
             "PublishMode":"ingress"}]}},"Endpoint":{"Spec":{"Mode":"vip"},"Ports":[{"Protocol":"tcp","TargetPort":80,
             "PublishedPort":8000,"PublishMode":"ingress"}]},
             "ServiceStatus":{"RunningTasks":1,"DesiredTasks":1,"CompletedTasks":0}}""";
-    private static final String TASK = """
+    private static final String SAMPLE_TASK = """
             {"ID":"t1","Version":{"Index":1},"CreatedAt":"2026-01-01T00:00:00Z","UpdatedAt":"2026-01-01T00:00:00Z",
             "Spec":{"ContainerSpec":{"Image":"nginx:1@sha256:0"}},"ServiceID":"s1","Slot":1,"NodeID":"a1",
             "Status":{"Timestamp":"2026-01-01T00:00:00.5Z","State":"running","Message":"started",
             "PortStatus":{}},"DesiredState":"running"}""";
-    private static final String COMPOSE = """
+    private static final String SAMPLE_COMPOSE_FILE = """
             x-base: &base
               restart: always
             services:
@@ -94,23 +94,23 @@ public final class CommandWarmUp {
 
     /// Returns when every command has run.
     ///
-    /// @param outside commands of other modules, which are looked up but not run
-    public static void run(List<Subcommand> outside) throws IOException {
-        run(outside, COMMANDS, "");
+    /// @param extraCommands commands of other modules, which are looked up but not run
+    public static void run(List<Subcommand> extraCommands) throws IOException {
+        run(extraCommands, COMMANDS, "");
     }
 
     /// The commands that read compose files.
-    public static void runComposeCommands(List<Subcommand> outside) throws IOException {
+    public static void runComposeCommands(List<Subcommand> extraCommands) throws IOException {
         run(
-                outside,
+                extraCommands,
                 List.of(
                         List.of("stack", "config", "-f", "-", "shop"),
                         List.of("stack", "diff", "-f", "-", "shop"),
                         List.of("stack", "deploy", "-f", "-", "shop")),
-                COMPOSE);
+                SAMPLE_COMPOSE_FILE);
     }
 
-    private static void run(List<Subcommand> outside, List<List<String>> commands, String input) throws IOException {
+    private static void run(List<Subcommand> extraCommands, List<List<String>> commands, String input) throws IOException {
         Path directory = Files.createTempDirectory("panal-rehearsal");
         Path socket = directory.resolve("docker.sock");
         try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -121,7 +121,7 @@ public final class CommandWarmUp {
                 words.addAll(command);
                 var in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
                 var out = new PrintStream(new ByteArrayOutputStream(), false, StandardCharsets.UTF_8);
-                new Cli(outside).run(words, Map.of("HOME", "/nowhere"), new Streams(in, out, out, false));
+                new Cli(extraCommands).run(words, Map.of("HOME", "/nowhere"), new Streams(in, out, out, false));
             }
         } finally {
             Files.deleteIfExists(socket);
@@ -200,19 +200,19 @@ public final class CommandWarmUp {
 
     private static String respond(String request) {
         if (request.contains("/nodes/")) {
-            return NODE;
+            return SAMPLE_NODE;
         }
         if (request.contains("/nodes")) {
-            return "[" + NODE + "]";
+            return "[" + SAMPLE_NODE + "]";
         }
         if (request.contains("/tasks")) {
-            return "[" + TASK + "]";
+            return "[" + SAMPLE_TASK + "]";
         }
         if (request.contains("/services?")) {
-            return "[" + SERVICE + "]";
+            return "[" + SAMPLE_SERVICE + "]";
         }
         if (request.contains("/services/")) {
-            return SERVICE;
+            return SAMPLE_SERVICE;
         }
         return "{\"Swarm\":{\"NodeID\":\"a1\",\"LocalNodeState\":\"active\"},\"ID\":\"x\",\"Components\":[]}";
     }

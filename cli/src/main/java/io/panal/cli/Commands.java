@@ -44,11 +44,11 @@ final class Commands implements Subcommand.Lookup {
                     "version",
                     "whoami"));
 
-    private final List<Subcommand> outside;
+    private final List<Subcommand> extraCommands;
     private @Nullable CommandLine commandLine;
 
-    Commands(List<Subcommand> outside) {
-        this.outside = outside;
+    Commands(List<Subcommand> extraCommands) {
+        this.extraCommands = extraCommands;
     }
 
     /// Stores the command line that `completion` must complete.
@@ -86,7 +86,7 @@ final class Commands implements Subcommand.Lookup {
         if (subcommand != null) {
             return Optional.of(subcommand);
         }
-        for (Subcommand command : outside) {
+        for (Subcommand command : extraCommands) {
             if (command.name().equals(name)) {
                 return Optional.of(command);
             }

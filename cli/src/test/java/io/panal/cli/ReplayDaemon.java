@@ -25,7 +25,7 @@ final class ReplayDaemon implements AutoCloseable {
     private final ServerSocketChannel server;
     private final List<JsonObject> exchanges;
     private final boolean[] used;
-    private final List<String> surprises = new CopyOnWriteArrayList<>();
+    private final List<String> mismatches = new CopyOnWriteArrayList<>();
 
     ReplayDaemon(Path socket, List<JsonObject> exchanges) throws IOException {
         this.exchanges = exchanges;
@@ -37,7 +37,7 @@ final class ReplayDaemon implements AutoCloseable {
 
     /// Requests without a recording, and bodies that differ from the recorded ones.
     List<String> mismatches() {
-        return surprises;
+        return mismatches;
     }
 
     private void accept() {
@@ -100,7 +100,7 @@ final class ReplayDaemon implements AutoCloseable {
         if (found < 0) {
             // The recorded daemon has none of Panal's own paths, and a command must work without them.
             if (!(method.equals("GET") && target.contains("/panal/"))) {
-                surprises.add(method + " " + target);
+                mismatches.add(method + " " + target);
             }
             return response(404, "{\"message\":\"not recorded: " + target + "\"}", "");
         }
@@ -110,7 +110,7 @@ final class ReplayDaemon implements AutoCloseable {
         if (!body.isEmpty() && recorded != null) {
             Object sent = Json.read(body.getBytes(StandardCharsets.UTF_8));
             if (!recorded.equals(sent)) {
-                surprises.add("body of " + method + " " + target + "\n  was      " + body + "\n  recorded "
+                mismatches.add("body of " + method + " " + target + "\n  was      " + body + "\n  recorded "
                         + Json.compact(recorded));
             }
         }

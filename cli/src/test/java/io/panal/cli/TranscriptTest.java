@@ -45,7 +45,7 @@ class TranscriptTest {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         int exitCode;
-        List<String> surprises;
+        List<String> mismatches;
         try (ReplayDaemon daemon = new ReplayDaemon(socket, transcript.trees("http"))) {
             var streams = new Streams(
                     new ByteArrayInputStream(transcript.text("stdin").getBytes(StandardCharsets.UTF_8)),
@@ -53,10 +53,10 @@ class TranscriptTest {
                     printer(err),
                     transcript.isTrue("tty"));
             exitCode = new Cli(List.of()).run(words, Map.of("HOME", directory.toString()), streams);
-            surprises = daemon.mismatches();
+            mismatches = daemon.mismatches();
         }
 
-        assertThat(surprises).as(file.getFileName() + " " + recorded).isEmpty();
+        assertThat(mismatches).as(file.getFileName() + " " + recorded).isEmpty();
         assertThat(normalizeOutput(err.toString(StandardCharsets.UTF_8)))
                 .as(file.getFileName().toString())
                 .isEqualTo(toExpectedOutput(transcript.text("stderr")));

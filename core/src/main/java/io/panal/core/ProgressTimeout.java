@@ -14,21 +14,21 @@ public final class ProgressTimeout {
     private static final Duration TOTAL_TIMEOUT = Duration.ofHours(1);
     private static final Duration REMINDER_INTERVAL = Duration.ofSeconds(10);
 
-    private final Duration standstill;
-    private final LongSupplier nanos;
-    private final long began;
-    private final Set<Object> seen = new LinkedHashSet<>();
-    private Duration progressed = Duration.ZERO;
-    private Duration reminded = Duration.ZERO;
+    private final Duration stallTimeout;
+    private final LongSupplier nanoClock;
+    private final long startNanos;
+    private final Set<Object> seenStates = new LinkedHashSet<>();
+    private Duration lastProgressAt = Duration.ZERO;
+    private Duration lastReminderAt = Duration.ZERO;
 
     /// Begins the wait.
     ///
-    /// @param standstill how long to wait without progress
-    /// @param nanos a monotonic clock
-    public ProgressTimeout(Duration standstill, LongSupplier nanos) {
-        this.standstill = standstill;
-        this.nanos = nanos;
-        this.began = nanos.getAsLong();
+    /// @param stallTimeout how long to wait without progress
+    /// @param nanoClock a monotonic clock
+    public ProgressTimeout(Duration stallTimeout, LongSupplier nanoClock) {
+        this.stallTimeout = stallTimeout;
+        this.nanoClock = nanoClock;
+        this.startNanos = nanoClock.getAsLong();
     }
 
     /// Whether to give up.
@@ -36,30 +36,30 @@ public final class ProgressTimeout {
     /// @param state the state of what is awaited, compared by `equals`; so coarse that idling does not change it
     public boolean isOver(Object state) {
         Duration now = elapsed();
-        if (seen.add(state)) {
-            progressed = now;
+        if (seenStates.add(state)) {
+            lastProgressAt = now;
         }
-        return now.minus(progressed).compareTo(standstill) > 0 || now.compareTo(TOTAL_TIMEOUT) > 0;
+        return now.minus(lastProgressAt).compareTo(stallTimeout) > 0 || now.compareTo(TOTAL_TIMEOUT) > 0;
     }
 
     /// Whether to say now what is awaited: true once in ten seconds, and not during the first ten.
     public boolean isReminderDue() {
         Duration now = elapsed();
-        boolean isDue = now.minus(reminded).compareTo(REMINDER_INTERVAL) >= 0;
+        boolean isDue = now.minus(lastReminderAt).compareTo(REMINDER_INTERVAL) >= 0;
         if (isDue) {
-            reminded = now;
+            lastReminderAt = now;
         }
         return isDue;
     }
 
     public Duration elapsed() {
-        return Duration.ofNanos(nanos.getAsLong() - began);
+        return Duration.ofNanos(nanoClock.getAsLong() - startNanos);
     }
 
     /// The end of a sentence that says what did not happen: `after 75 s, the last 60 s without progress`.
     public String describeElapsed() {
         Duration now = elapsed();
         return "after %d s, the last %d s without progress"
-                .formatted(now.toSeconds(), now.minus(progressed).toSeconds());
+                .formatted(now.toSeconds(), now.minus(lastProgressAt).toSeconds());
     }
 }

@@ -8,7 +8,7 @@ import java.time.Instant;
 /// If the clock is set forward, this time jumps too, and deadlines move by the same amount. If the clock is set
 /// back, this time runs an eighth slower until the clock has caught up.
 public final class SteadyTime {
-    private static final int CATCH_UP = 8;
+    private static final int SLEW_DIVISOR = 8;
 
     private Instant latest;
     private Duration ahead;
@@ -27,14 +27,14 @@ public final class SteadyTime {
 
     /// The time when the clock shows `clock`.
     public Instant at(Instant clock) {
-        Instant even = clock.plus(ahead);
-        if (even.isBefore(latest)) {
+        Instant unslewed = clock.plus(ahead);
+        if (unslewed.isBefore(latest)) {
             ahead = Duration.between(clock, latest);
             return latest;
         }
-        Duration regained = min(ahead, Duration.between(latest, even).dividedBy(CATCH_UP));
+        Duration regained = min(ahead, Duration.between(latest, unslewed).dividedBy(SLEW_DIVISOR));
         ahead = ahead.minus(regained);
-        latest = even.minus(regained);
+        latest = unslewed.minus(regained);
         return latest;
     }
 
@@ -67,8 +67,8 @@ public final class SteadyTime {
     /// What the clock will show at `time`.
     public Instant clockAt(Instant time) {
         Duration left = Duration.between(latest, time);
-        Instant even = time.minus(ahead);
-        return left.isPositive() ? even.plus(min(ahead, left.dividedBy(CATCH_UP - 1))) : even;
+        Instant unslewed = time.minus(ahead);
+        return left.isPositive() ? unslewed.plus(min(ahead, left.dividedBy(SLEW_DIVISOR - 1))) : unslewed;
     }
 
     private static Duration min(Duration one, Duration other) {

@@ -36,34 +36,34 @@ import org.jspecify.annotations.Nullable;
 /// A client's connection, which serves one request after the other. Only the event loop uses its fields.
 final class Connection extends ChannelInboundHandlerAdapter {
     /// An unread body up to this size is read and dropped, so that the connection can be used again.
-    static final int DRAINED_BYTES = 1 << 18;
+    static final int DRAIN_BYTES_MAX = 1 << 18;
 
     private static final Duration LINGER = Duration.ofSeconds(5);
-    private static final Duration GRACE = Duration.ofSeconds(1);
+    private static final Duration HALF_CLOSE_GRACE = Duration.ofSeconds(1);
 
-    private final Consumer<Exchange> runner;
+    private final Consumer<Exchange> exchangeRunner;
     private final ClientLimits limits;
     private final Map<String, String> fixedHeaders;
     private final ConnectionLimits.Entry entry;
     /// Received after a request, before its response.
-    private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
-    private @Nullable Exchange current;
-    private @Nullable Future<?> deadline;
+    private final ArrayDeque<ByteBuf> earlyBytes = new ArrayDeque<>();
+    private @Nullable Exchange currentExchange;
+    private @Nullable Future<?> timeoutTask;
     private boolean bodyComplete;
     private boolean discarding;
-    private boolean reusing;
+    private boolean isDrainingForReuse;
     private boolean headBegun;
-    private boolean inputOver;
+    private boolean isInputClosed;
     private boolean isRaw;
 
-    /// @param runner starts a thread that answers an exchange and then calls [#onHandlerFinished]
+    /// @param exchangeRunner starts a thread that answers an exchange and then calls [#onHandlerFinished]
     Connection(
-            Consumer<Exchange> runner,
+            Consumer<Exchange> exchangeRunner,
             ClientLimits limits,
             Map<String, String> fixedHeaders,
             ConnectionLimits.Entry entry) {
         this.entry = entry;
-        this.runner = runner;
+        this.exchangeRunner = exchangeRunner;
         this.limits = limits;
         this.fixedHeaders = fixedHeaders;
     }
@@ -82,7 +82,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        Exchange exchange = current;
+        Exchange exchange = currentExchange;
         switch (message) {
             case ByteBuf raw
             when exchange != null && isRaw -> exchange.inboundBytes().enqueue(raw);
@@ -92,7 +92,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             case ByteBuf early
             when exchange != null && !discarding -> {
                 // The next request, or data for an upgrade; nothing more is read until the response is sent.
-                waiting.add(early);
+                earlyBytes.add(early);
                 context.channel().config().setAutoRead(false);
             }
             default -> ReferenceCountUtil.release(message);
@@ -102,7 +102,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /// Charges the connection for what its handler, or its client, has not read yet.
     private void chargeBuffers(ChannelHandlerContext context) {
-        Exchange exchange = current;
+        Exchange exchange = currentExchange;
         long unread = exchange == null
                 ? 0
                 : OutboundBytes.BUFFER_BYTES + exchange.inboundBytes().heldBytes();
@@ -129,10 +129,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
             headBegun = false;
             var body = new InboundBytes(context.channel(), limits, () -> sendContinue(context, request));
             var exchange = new Exchange(context.channel(), this, request, body, limits);
-            current = exchange;
+            currentExchange = exchange;
             bodyComplete = false;
-            reusing = false;
-            runner.accept(exchange);
+            isDrainingForReuse = false;
+            exchangeRunner.accept(exchange);
         }
         if (!(part instanceof HttpRequest)) {
             ReferenceCountUtil.release(part);
@@ -160,7 +160,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (part instanceof LastHttpContent) {
             bodyComplete = true;
             exchange.inboundBytes().end();
-            if (reusing) {
+            if (isDrainingForReuse) {
                 readNextRequest(context);
             }
         }
@@ -203,7 +203,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         channel.eventLoop().execute(() -> {
             ChannelHandlerContext context = channel.pipeline().context(this);
-            if (context != null && exchange == current && channel.isActive()) {
+            if (context != null && exchange == currentExchange && channel.isActive()) {
                 reuseOrClose(context, exchange);
             }
         });
@@ -215,36 +215,36 @@ final class Connection extends ChannelInboundHandlerAdapter {
             // A slow reader may still send input, and a reset would drop the output that the kernel holds for it.
             context.writeAndFlush(Unpooled.EMPTY_BUFFER)
                     .addListener(_ -> closeGracefully(context, limits.timeouts().idle()));
-        } else if (!exchange.isReusable() || (inputOver && waiting.isEmpty())) {
+        } else if (!exchange.isReusable() || (isInputClosed && earlyBytes.isEmpty())) {
             discarding = true;
             context.writeAndFlush(Unpooled.EMPTY_BUFFER)
                     .addListener(bodyComplete ? ChannelFutureListener.CLOSE : _ -> closeGracefully(context, LINGER));
         } else if (bodyComplete) {
             readNextRequest(context);
         } else {
-            reusing = true;
+            isDrainingForReuse = true;
             closeAfter(context, LINGER);
         }
     }
 
     private void readNextRequest(ChannelHandlerContext context) {
-        current = null;
-        reusing = false;
+        currentExchange = null;
+        isDrainingForReuse = false;
         entry.endRequest();
         chargeBuffers(context);
         closeAfter(context, limits.timeouts().idle());
         RequestCodec codec = context.pipeline().get(RequestCodec.class);
         codec.readNext();
-        if (!waiting.isEmpty()) {
-            ByteBuf early = Unpooled.wrappedBuffer(waiting.toArray(ByteBuf[]::new));
-            waiting.clear();
+        if (!earlyBytes.isEmpty()) {
+            ByteBuf early = Unpooled.wrappedBuffer(earlyBytes.toArray(ByteBuf[]::new));
+            earlyBytes.clear();
             try {
                 codec.channelRead(context.pipeline().context(codec), early);
             } catch (Exception malformed) {
                 exceptionCaught(context, malformed);
             }
         }
-        if (waiting.isEmpty()) {
+        if (earlyBytes.isEmpty()) {
             resumeReading(context.channel());
         }
     }
@@ -255,7 +255,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private void closeGracefully(ChannelHandlerContext context, Duration linger) {
         discarding = true;
         resumeReading(context.channel());
-        if (context.channel() instanceof DuplexChannel duplex && duplex.isActive() && !inputOver) {
+        if (context.channel() instanceof DuplexChannel duplex && duplex.isActive() && !isInputClosed) {
             SslHandler tls = context.pipeline().get(SslHandler.class);
             (tls == null ? duplex.shutdownOutput() : tls.closeOutbound())
                     .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
@@ -267,10 +267,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /// The client has begun to send a request, and must complete its head in time.
     void startHeaderTimeout(ChannelHandlerContext context) {
-        if (current == null && !discarding && !headBegun) {
+        if (currentExchange == null && !discarding && !headBegun) {
             headBegun = true;
             cancelDeadline();
-            deadline = context.executor()
+            timeoutTask = context.executor()
                     .schedule(
                             () -> refuse(
                                     context, HttpResponseStatus.REQUEST_TIMEOUT, "the request did not arrive in time"),
@@ -297,14 +297,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private void closeAfter(ChannelHandlerContext context, Duration delay) {
         cancelDeadline();
-        deadline = context.executor().schedule(() -> close(context.channel()), delay.toMillis(), TimeUnit.MILLISECONDS);
+        timeoutTask = context.executor().schedule(() -> close(context.channel()), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void cancelDeadline() {
-        Future<?> running = deadline;
+        Future<?> running = timeoutTask;
         if (running != null) {
             running.cancel(false);
-            deadline = null;
+            timeoutTask = null;
         }
     }
 
@@ -324,9 +324,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
             channel.pipeline().remove(RequestStartDetector.class);
             cancelDeadline();
             isRaw = true;
-            waiting.forEach(exchange.inboundBytes()::enqueue);
-            waiting.clear();
-            if (inputOver) {
+            earlyBytes.forEach(exchange.inboundBytes()::enqueue);
+            earlyBytes.clear();
+            if (isInputClosed) {
                 exchange.inboundBytes().end();
             }
             resumeReading(channel);
@@ -336,8 +336,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         chargeBuffers(context);
-        if (current != null) {
-            current.wakeWriter();
+        if (currentExchange != null) {
+            currentExchange.wakeWriter();
         }
     }
 
@@ -349,10 +349,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void onInputClosed(ChannelHandlerContext context) {
-        Exchange exchange = current;
+        Exchange exchange = currentExchange;
         // Read first, because an upgrade is marked as one before it is marked as streaming.
         boolean isStreaming = exchange != null && exchange.isStreaming();
-        inputOver = true;
+        isInputClosed = true;
         if (exchange == null || discarding) {
             close(context.channel());
         } else if (exchange.isUpgraded()) {
@@ -366,13 +366,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
             // A closed client cannot be distinguished from one that has only ended its output, which may still want a
             // quick response.
             cancelDeadline();
-            deadline = context.executor()
-                    .schedule(() -> onGraceExpired(context, exchange), GRACE.toMillis(), TimeUnit.MILLISECONDS);
+            timeoutTask = context.executor()
+                    .schedule(() -> onGraceExpired(context, exchange), HALF_CLOSE_GRACE.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
     private void onGraceExpired(ChannelHandlerContext context, Exchange exchange) {
-        deadline = null;
+        timeoutTask = null;
         if (!exchange.allowsHalfClose() || !context.channel().isActive()) {
             exchange.onClientDisconnected();
         }
@@ -380,12 +380,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        Exchange exchange = current;
-        current = null;
-        waiting.forEach(ReferenceCountUtil::release);
-        waiting.clear();
+        Exchange exchange = currentExchange;
+        currentExchange = null;
+        earlyBytes.forEach(ReferenceCountUtil::release);
+        earlyBytes.clear();
         // A client may send a whole request and leave at once; the handler keeps the time that it was given then.
-        boolean hasGrace = inputOver && bodyComplete && !discarding && deadline != null;
+        boolean hasGrace = isInputClosed && bodyComplete && !discarding && timeoutTask != null;
         if (exchange != null && hasGrace && !exchange.isStreaming()) {
             return;
         }

@@ -43,26 +43,26 @@ final class ConnectionLimits {
     final class Entry {
         private final Channel channel;
         private final String source;
-        private final int leastBytes;
-        private final Budget.Share bytes;
-        private final Map<MemoryUse, Long> held = new ConcurrentHashMap<>();
-        private Budget.Share place;
+        private final int baseBytes;
+        private final Budget.Share memoryShare;
+        private final Map<MemoryUse, Long> bytesByUse = new ConcurrentHashMap<>();
+        private Budget.Share connectionShare;
         private boolean isBusy;
         private volatile boolean isDisplaced;
 
         private Entry(Channel channel, int leastBytes) {
             this.channel = channel;
             this.source = Budget.source(channel.remoteAddress());
-            this.leastBytes = leastBytes;
-            this.place = fresh.take(source, 1, this::evict);
-            this.bytes = memory.take(source, leastBytes, this::evict);
+            this.baseBytes = leastBytes;
+            this.connectionShare = fresh.take(source, 1, this::evict);
+            this.memoryShare = memory.take(source, leastBytes, this::evict);
         }
 
         /// Registers the memory that the connection now needs for one purpose; this may close it.
         void chargeMemory(MemoryUse use, long requested) {
-            held.put(use, requested);
-            bytes.resize(leastBytes
-                    + held.values().stream().mapToLong(Long::longValue).sum());
+            bytesByUse.put(use, requested);
+            memoryShare.resize(baseBytes
+                    + bytesByUse.values().stream().mapToLong(Long::longValue).sum());
         }
 
         /// Whether the connection has lost its share, so that nothing more of it may be parsed.
@@ -77,13 +77,13 @@ final class ConnectionLimits {
             if (!channel.isOpen() || busy >= limits.used()) {
                 return false;
             }
-            place.close();
+            connectionShare.close();
             if (limits.areTrusted()) {
-                bytes.close();
+                memoryShare.close();
                 isBusy = true;
                 used.evictUntilFree(++busy);
             } else {
-                place = used.take(source, 1, this::evict);
+                connectionShare = used.take(source, 1, this::evict);
             }
             return true;
         }
@@ -91,15 +91,15 @@ final class ConnectionLimits {
         /// Registers the end of a request.
         void endRequest() {
             chargeMemory(MemoryUse.BODY, 0);
-            bytes.touch();
+            memoryShare.touch();
             releaseConnectionShare();
-            place = used.take(source, 1, this::evict);
+            connectionShare = used.take(source, 1, this::evict);
         }
 
         private void releaseConnectionShare() {
             busy -= isBusy ? 1 : 0;
             isBusy = false;
-            place.close();
+            connectionShare.close();
         }
 
         /// Closes the socket without TLS's closing message, for which the client might never read.
@@ -117,7 +117,7 @@ final class ConnectionLimits {
         Entry entry = new Entry(channel, isTls ? TLS_BYTES : PLAIN_BYTES);
         channel.closeFuture().addListener(_ -> {
             entry.releaseConnectionShare();
-            entry.bytes.close();
+            entry.memoryShare.close();
         });
         return entry;
     }

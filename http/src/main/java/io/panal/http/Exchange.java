@@ -42,7 +42,7 @@ public final class Exchange {
     /// The media type of Docker's JSON bodies.
     public static final String JSON = "application/json";
 
-    private static final AttributeKey<String> REMEMBERED = AttributeKey.valueOf("remembered");
+    private static final AttributeKey<String> CONNECTION_ATTRIBUTE = AttributeKey.valueOf("remembered");
 
     private final Channel channel;
     private final Connection connection;
@@ -52,16 +52,16 @@ public final class Exchange {
     private final Query query;
     private final InboundBytes body;
     private final ClientLimits limits;
-    private final Map<String, String> headers = new LinkedHashMap<>();
-    private volatile boolean gone;
-    private volatile boolean answered;
+    private final Map<String, String> responseHeaders = new LinkedHashMap<>();
+    private volatile boolean clientGone;
+    private volatile boolean responseStarted;
     private volatile boolean streaming;
     private volatile boolean upgraded;
     private volatile boolean reusable;
-    private volatile boolean outlastsInput;
+    private volatile boolean allowsHalfClose;
     private volatile @Nullable OutboundBytes output;
     private volatile IntConsumer onResponse = _ -> {};
-    private volatile Runnable onLeaving = () -> {};
+    private volatile Runnable onDisconnect = () -> {};
 
     Exchange(Channel channel, Connection connection, HttpRequest request, InboundBytes body, ClientLimits limits) {
         this.channel = channel;
@@ -122,11 +122,11 @@ public final class Exchange {
 
     /// What an earlier request on the same connection has stored with [#setConnectionAttribute].
     public Optional<String> connectionAttribute() {
-        return Optional.ofNullable(channel.attr(REMEMBERED).get());
+        return Optional.ofNullable(channel.attr(CONNECTION_ATTRIBUTE).get());
     }
 
     public void setConnectionAttribute(String text) {
-        channel.attr(REMEMBERED).set(text);
+        channel.attr(CONNECTION_ATTRIBUTE).set(text);
     }
 
     /// The client's address; empty on the unix socket.
@@ -191,15 +191,15 @@ public final class Exchange {
 
     /// Whether the client has disconnected; see [#setDisconnectListener].
     public boolean isClientGone() {
-        return gone;
+        return clientGone;
     }
 
     /// Replaces what happens when the client disconnects; at first the handler's thread is interrupted.
     ///
     /// @param action must not block, and may run twice; runs at once if the client has already left
     public void setDisconnectListener(Runnable action) {
-        onLeaving = action;
-        if (gone) {
+        onDisconnect = action;
+        if (clientGone) {
             action.run();
         }
     }
@@ -209,17 +209,17 @@ public final class Exchange {
     /// Call this first, and only for a response that ends by itself: over TCP or through a proxy, a client that has
     /// left looks the same until something is written to it.
     public void allowHalfClose() {
-        outlastsInput = true;
+        allowsHalfClose = true;
     }
 
     /// Whether a response has begun.
     public boolean hasResponded() {
-        return answered;
+        return responseStarted;
     }
 
     /// Adds a header to the response.
     public void responseHeader(String name, String value) {
-        headers.put(name, value);
+        responseHeaders.put(name, value);
     }
 
     /// Sends a response with a complete body.
@@ -335,17 +335,17 @@ public final class Exchange {
     }
 
     private OutboundBytes openOutput(Function<ByteBuf, Object> framing) {
-        var departing = new OutboundBytes(channel, limits.connections().areTrusted(), framing);
-        output = departing;
-        return departing;
+        var stream = new OutboundBytes(channel, limits.connections().areTrusted(), framing);
+        output = stream;
+        return stream;
     }
 
     private void beginResponse() throws IOException {
-        if (answered) {
+        if (responseStarted) {
             throw new IllegalStateException("responded twice: %s %s".formatted(method(), path));
         }
-        answered = true;
-        if (gone || !channel.isActive()) {
+        responseStarted = true;
+        if (clientGone || !channel.isActive()) {
             throw new ClientGoneException();
         }
     }
@@ -353,7 +353,7 @@ public final class Exchange {
     private <T extends HttpResponse> T prepareResponseHead(T head) {
         onResponse.accept(head.status().code());
         connection.fixedHeaders().forEach((name, value) -> head.headers().set(name, value));
-        headers.forEach((name, value) -> head.headers().set(name, value));
+        responseHeaders.forEach((name, value) -> head.headers().set(name, value));
         return head;
     }
 
@@ -361,7 +361,7 @@ public final class Exchange {
         // The rest of the body would have to be read first; if it is long, closing the connection is cheaper.
         long announced =
                 HttpUtil.isTransferEncodingChunked(request) ? Long.MAX_VALUE : HttpUtil.getContentLength(request, 0L);
-        if (!body.hasEnded() && announced > Connection.DRAINED_BYTES) {
+        if (!body.hasEnded() && announced > Connection.DRAIN_BYTES_MAX) {
             reusable = false;
         }
         if (!reusable) {
@@ -389,7 +389,7 @@ public final class Exchange {
     }
 
     boolean allowsHalfClose() {
-        return outlastsInput;
+        return allowsHalfClose;
     }
 
     boolean isReusable() {
@@ -400,7 +400,7 @@ public final class Exchange {
     void finish() throws IOException {
         OutboundBytes open = output;
         if (open != null) {
-            if (gone) {
+            if (clientGone) {
                 throw new ClientGoneException();
             }
             open.close();
@@ -427,14 +427,14 @@ public final class Exchange {
 
     /// Called by the event loop when the client has disconnected.
     void onClientDisconnected() {
-        gone = true;
+        clientGone = true;
         if (upgraded) {
             // A client may send a process its input and disconnect without waiting for an answer.
             body.detachFromConnection();
         } else {
             body.fail(new ClientGoneException());
         }
-        onLeaving.run();
+        onDisconnect.run();
     }
 
     @Override

@@ -67,11 +67,11 @@ record HalfOpenSockets(IoHandler epoll) implements IoHandler {
 
     /// Never lets the set of a connection's awaited events become empty.
     private static final class Registration implements IoRegistration {
-        private final IoRegistration plain;
+        private final IoRegistration delegate;
         private boolean isConnection;
 
-        Registration(IoRegistration plain) {
-            this.plain = plain;
+        Registration(IoRegistration delegate) {
+            this.delegate = delegate;
         }
 
         @Override
@@ -79,23 +79,23 @@ record HalfOpenSockets(IoHandler epoll) implements IoHandler {
             EpollIoOps events = (EpollIoOps) requested;
             // Only connections await the end of their input; a listener reports a hang-up until it is bound.
             isConnection |= events.contains(EpollIoOps.EPOLLRDHUP);
-            return plain.submit(isConnection ? events.with(EpollIoOps.EPOLLERR) : events);
+            return delegate.submit(isConnection ? events.with(EpollIoOps.EPOLLERR) : events);
         }
 
         @Override
         @SuppressWarnings("TypeParameterUnusedInFormals")
         public <T> T attachment() {
-            return plain.attachment();
+            return delegate.attachment();
         }
 
         @Override
         public boolean isValid() {
-            return plain.isValid();
+            return delegate.isValid();
         }
 
         @Override
         public boolean cancel() {
-            return plain.cancel();
+            return delegate.cancel();
         }
     }
 

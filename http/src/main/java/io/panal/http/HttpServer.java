@@ -51,19 +51,19 @@ import java.util.function.Supplier;
 /// Uses epoll, because Netty's NIO channel for unix sockets closes both directions when a client closes one.
 public final class HttpServer implements Closeable {
     private static final Logger LOG = System.getLogger(HttpServer.class.getName());
-    private static final int PROBE_SECONDS = 15;
+    private static final int TCP_KEEPALIVE_SECONDS = 15;
 
     /// The size of a piece of a request's body. Each piece wakes the reader, and Netty's default is 8 KiB.
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int BODY_CHUNK_BYTES = 64 << 10;
 
     private final Handler handler;
     private final ClientLimits limits;
     private final Map<String, String> fixedHeaders;
     /// One for each listener, so that handshakes with strangers do not delay clients of the unix socket.
-    private final List<EventLoopGroup> loops = new CopyOnWriteArrayList<>();
-    private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
-    private final List<Path> sockets = new CopyOnWriteArrayList<>();
-    private volatile Optional<SslContext> renewable = Optional.empty();
+    private final List<EventLoopGroup> eventLoops = new CopyOnWriteArrayList<>();
+    private final ChannelGroup openChannels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+    private final List<Path> socketFiles = new CopyOnWriteArrayList<>();
+    private volatile Optional<SslContext> renewableTlsContext = Optional.empty();
 
     /// @param fixedHeaders headers of every response
     public HttpServer(Handler handler, ClientLimits limits, Map<String, String> fixedHeaders) {
@@ -92,7 +92,7 @@ public final class HttpServer implements Closeable {
         }
         var address = new DomainSocketAddress(path.toString());
         bind(EpollServerDomainSocketChannel.class, address, new Listener(limits.withinOpenFileLimit(), Optional.empty()));
-        sockets.add(path);
+        socketFiles.add(path);
         Files.getFileAttributeView(path, PosixFileAttributeView.class).setGroup(group);
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
     }
@@ -122,17 +122,17 @@ public final class HttpServer implements Closeable {
     /// Listens on TCP with TLS for a handler that judges [Exchange#certificate] itself. A second call only
     /// replaces the server's certificate.
     public void listenForAnyKey(InetSocketAddress address, TlsContexts.CertifiedKey serverKey) throws IOException {
-        boolean isFirst = renewable.isEmpty();
-        renewable = Optional.of(Tls.contextForAnyKey(serverKey));
+        boolean isFirst = renewableTlsContext.isEmpty();
+        renewableTlsContext = Optional.of(Tls.contextForAnyKey(serverKey));
         if (isFirst) {
-            ClientLimits affordable = limits.withinOpenFileLimit();
+            ClientLimits listenerLimits = limits.withinOpenFileLimit();
             var _ = bind(
                     EpollServerSocketChannel.class,
                     address,
                     new Listener(
-                            affordable,
-                            Optional.of(() -> renewable.orElseThrow()),
-                            new ConnectionLimits(affordable.connections())));
+                            listenerLimits,
+                            Optional.of(() -> renewableTlsContext.orElseThrow()),
+                            new ConnectionLimits(listenerLimits.connections())));
         }
     }
 
@@ -155,7 +155,7 @@ public final class HttpServer implements Closeable {
                         ? new EpollServerDomainSocketChannel(socket.descriptor(), true)
                         : new EpollServerSocketChannel(socket.descriptor()))
                 .register();
-        open.add(awaitBind(registered, "socket " + socket.descriptor()));
+        openChannels.add(awaitBind(registered, "socket " + socket.descriptor()));
     }
 
     private record Listener(ClientLimits limits, Optional<Supplier<SslContext>> tls, ConnectionLimits connections) {
@@ -177,17 +177,17 @@ public final class HttpServer implements Closeable {
 
     private SocketAddress bind(Class<? extends ServerChannel> kind, SocketAddress address, Listener listener)
             throws IOException {
-        String shown =
+        String addressText =
                 address instanceof InetSocketAddress tcp ? NetUtil.toSocketAddressString(tcp) : address.toString();
-        Channel channel = awaitBind(bootstrap(listener).channel(kind).bind(address), shown);
-        open.add(channel);
+        Channel channel = awaitBind(bootstrap(listener).channel(kind).bind(address), addressText);
+        openChannels.add(channel);
         return channel.localAddress();
     }
 
     private ServerBootstrap bootstrap(Listener listener) {
         EventLoopGroup loop =
                 new MultiThreadIoEventLoopGroup(1, HalfOpenSockets.factory(ConnectionLimits.SOCKETS_PER_ROUND));
-        loops.add(loop);
+        eventLoops.add(loop);
         return new ServerBootstrap()
                 .group(loop)
                 .option(ChannelOption.SO_BACKLOG, 1024)
@@ -216,17 +216,17 @@ public final class HttpServer implements Closeable {
     }
 
     private void initConnection(Channel channel, Listener listener) {
-        open.add(channel);
+        openChannels.add(channel);
         if (channel instanceof EpollSocketChannel tcp) {
             // Only probes find a client that has left a silent stream.
-            tcp.config().setKeepAlive(true).setTcpKeepIdle(PROBE_SECONDS).setTcpKeepIntvl(PROBE_SECONDS);
+            tcp.config().setKeepAlive(true).setTcpKeepIdle(TCP_KEEPALIVE_SECONDS).setTcpKeepIntvl(TCP_KEEPALIVE_SECONDS);
         }
         listener.tls().ifPresent(context -> channel.pipeline().addLast(new PlainHttpDetector(context.get())));
         ConnectionLimits.Entry entry =
                 listener.connections().register(channel, listener.tls().isPresent());
         var connection = new Connection(this::startHandlerThread, listener.limits(), fixedHeaders, entry);
         var decoding = new HttpDecoderConfig()
-                .setMaxChunkSize(PIECE_BYTES)
+                .setMaxChunkSize(BODY_CHUNK_BYTES)
                 .setMaxInitialLineLength(limits.lineBytes())
                 .setMaxHeaderSize(limits.headerBytes());
         channel.pipeline().addLast(new RequestStartDetector(connection), new RequestCodec(decoding, entry), connection);
@@ -285,14 +285,14 @@ public final class HttpServer implements Closeable {
     /// Closes all sockets and interrupts handlers that are still running.
     @Override
     public void close() throws IOException {
-        if (!open.close().awaitUninterruptibly(3, TimeUnit.SECONDS)) {
+        if (!openChannels.close().awaitUninterruptibly(3, TimeUnit.SECONDS)) {
             LOG.log(Level.WARNING, "connections did not close in time");
         }
-        var stopping = loops.stream()
+        var stopping = eventLoops.stream()
                 .map(loop -> loop.shutdownGracefully(0, 2, TimeUnit.SECONDS))
                 .toList();
         stopping.forEach(stopped -> stopped.awaitUninterruptibly(3, TimeUnit.SECONDS));
-        for (Path socket : sockets) {
+        for (Path socket : socketFiles) {
             Files.deleteIfExists(socket);
         }
     }

@@ -14,25 +14,25 @@ import org.jspecify.annotations.Nullable;
 
 /// Passes bytes from the event loop to a blocking reader. Pauses the socket while too much is waiting.
 final class InboundBytes extends BlockInput {
-    private static final int TRUSTED_BYTES = 1 << 20;
-    private static final int STRANGERS_BYTES = 1 << 17;
+    private static final int TRUSTED_BUFFER_BYTES_MAX = 1 << 20;
+    private static final int UNTRUSTED_BUFFER_BYTES_MAX = 1 << 17;
     /// A client that sends single bytes fills the memory with their buffers.
-    private static final int PIECES_MAX = 256;
+    private static final int QUEUED_BUFFERS_MAX = 256;
 
     /// While a trusted client sends without a pause, its reader is woken for this much, or after a millisecond.
-    private static final int GATHERED_BYTES = 1 << 18;
+    private static final int BATCH_BYTES = 1 << 18;
 
     private final BurstDetector pace = new BurstDetector();
-    private boolean isGathering;
+    private boolean isBatching;
     private final boolean isTrusted;
-    private final int mostBytes;
+    private final int bufferBytesMax;
     private final Channel channel;
-    private final ArrayDeque<ByteBuf> arrived = new ArrayDeque<>();
+    private final ArrayDeque<ByteBuf> queuedBuffers = new ArrayDeque<>();
     private final Runnable onFirstRead;
     private long waitingBytes;
     private boolean paused;
     private boolean ended;
-    private boolean readOnce;
+    private boolean hasStartedReading;
     private long timeoutNanos;
     private @Nullable IOException failure;
 
@@ -42,7 +42,7 @@ final class InboundBytes extends BlockInput {
         this.channel = channel;
         this.timeoutNanos = limits.timeouts().body().toNanos();
         this.isTrusted = limits.connections().areTrusted();
-        this.mostBytes = isTrusted ? TRUSTED_BYTES : STRANGERS_BYTES;
+        this.bufferBytesMax = isTrusted ? TRUSTED_BUFFER_BYTES_MAX : UNTRUSTED_BUFFER_BYTES_MAX;
         this.onFirstRead = onFirstRead;
     }
 
@@ -54,13 +54,13 @@ final class InboundBytes extends BlockInput {
         }
         waitingBytes += bytes.readableBytes();
         // A slice of one byte would keep its whole buffer.
-        arrived.add(isTrusted ? bytes : copyToUnpooled(bytes));
-        if (waitingBytes > mostBytes || arrived.size() > PIECES_MAX) {
+        queuedBuffers.add(isTrusted ? bytes : copyToUnpooled(bytes));
+        if (waitingBytes > bufferBytesMax || queuedBuffers.size() > QUEUED_BUFFERS_MAX) {
             paused = true;
             channel.config().setAutoRead(false);
         }
         pace.recordArrival();
-        if (!isGathering || paused || waitingBytes >= GATHERED_BYTES) {
+        if (!isBatching || paused || waitingBytes >= BATCH_BYTES) {
             notifyAll();
         }
     }
@@ -72,8 +72,8 @@ final class InboundBytes extends BlockInput {
 
     /// Ends the stream after the waiting bytes, which then need no release: nobody may be left to read them.
     synchronized void detachFromConnection() {
-        for (int left = arrived.size(); left > 0; left--) {
-            arrived.add(copyToUnpooled(arrived.remove()));
+        for (int left = queuedBuffers.size(); left > 0; left--) {
+            queuedBuffers.add(copyToUnpooled(queuedBuffers.remove()));
         }
         end();
     }
@@ -105,7 +105,7 @@ final class InboundBytes extends BlockInput {
 
     /// The memory of the waiting bytes.
     synchronized long heldBytes() {
-        return waitingBytes + arrived.size() * 128L;
+        return waitingBytes + queuedBuffers.size() * 128L;
     }
 
     @Override
@@ -125,20 +125,20 @@ final class InboundBytes extends BlockInput {
             if (failure != null) {
                 throw failure;
             }
-            if (arrived.isEmpty()) {
+            if (queuedBuffers.isEmpty()) {
                 return -1;
             }
             int count = 0;
-            for (ByteBuf head = arrived.peek(); head != null && count < length; head = arrived.peek()) {
+            for (ByteBuf head = queuedBuffers.peek(); head != null && count < length; head = queuedBuffers.peek()) {
                 int part = Math.min(length - count, head.readableBytes());
                 head.readBytes(target, offset + count, part);
                 count += part;
                 if (!head.isReadable()) {
-                    arrived.remove().release();
+                    queuedBuffers.remove().release();
                 }
             }
             waitingBytes -= count;
-            if (paused && waitingBytes < mostBytes / 4 && arrived.size() < PIECES_MAX / 4) {
+            if (paused && waitingBytes < bufferBytesMax / 4 && queuedBuffers.size() < QUEUED_BUFFERS_MAX / 4) {
                 paused = false;
                 Connection.resumeReading(channel);
             }
@@ -149,8 +149,8 @@ final class InboundBytes extends BlockInput {
     private void announceFirstRead() {
         boolean first;
         synchronized (this) {
-            first = !readOnce;
-            readOnce = true;
+            first = !hasStartedReading;
+            hasStartedReading = true;
         }
         if (first) {
             onFirstRead.run();
@@ -159,14 +159,14 @@ final class InboundBytes extends BlockInput {
 
     private synchronized void awaitInput() throws IOException {
         long deadline = System.nanoTime() + timeoutNanos;
-        while (arrived.isEmpty() && !ended && failure == null) {
+        while (queuedBuffers.isEmpty() && !ended && failure == null) {
             long left = deadline - System.nanoTime();
             if (timeoutNanos > 0 && left <= 0) {
                 throw new HttpRefusal(408, "the request's body did not arrive in time");
             }
             try {
-                isGathering = isTrusted && pace.isBurst();
-                wait(isGathering ? BurstDetector.GATHERING.toMillis() : timeoutNanos > 0 ? left / 1_000_000 + 1 : 0);
+                isBatching = isTrusted && pace.isBurst();
+                wait(isBatching ? BurstDetector.BATCH_DELAY.toMillis() : timeoutNanos > 0 ? left / 1_000_000 + 1 : 0);
             } catch (InterruptedException _) {
                 throw Interrupts.failure("interrupted while reading the request");
             }
@@ -174,8 +174,8 @@ final class InboundBytes extends BlockInput {
     }
 
     private void discardQueuedBytes() {
-        arrived.forEach(ByteBuf::release);
-        arrived.clear();
+        queuedBuffers.forEach(ByteBuf::release);
+        queuedBuffers.clear();
         waitingBytes = 0;
         if (paused) {
             paused = false;

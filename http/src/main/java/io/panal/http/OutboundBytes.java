@@ -19,13 +19,13 @@ final class OutboundBytes extends OutputStream {
 
     /// For a trusted client's response that comes in large pieces. With Netty's usual 64 KiB, writer and event loop
     /// wake each other for every piece, which costs more than the copying.
-    private static final WriteBufferWaterMark BULK = new WriteBufferWaterMark(128 << 10, 512 << 10);
+    private static final WriteBufferWaterMark BULK_WATER_MARK = new WriteBufferWaterMark(128 << 10, 512 << 10);
 
     private final Channel channel;
     private final boolean isTrusted;
     private final Function<ByteBuf, Object> framing;
     private byte[] buffer = new byte[0];
-    private int filled;
+    private int bufferedBytes;
     private boolean closed;
     private @Nullable ChannelFuture lastWrite;
 
@@ -54,7 +54,7 @@ final class OutboundBytes extends OutputStream {
         }
         if (length >= BUFFER_BYTES) {
             if (isTrusted) {
-                channel.config().setWriteBufferWaterMark(BULK);
+                channel.config().setWriteBufferWaterMark(BULK_WATER_MARK);
             }
             queueBuffer();
             for (int done = 0; done < length; done += BUFFER_BYTES) {
@@ -63,27 +63,27 @@ final class OutboundBytes extends OutputStream {
             channel.flush();
             return;
         }
-        if (filled + length > BUFFER_BYTES) {
+        if (bufferedBytes + length > BUFFER_BYTES) {
             flush();
         }
         if (buffer.length == 0) {
             buffer = new byte[BUFFER_BYTES];
         }
-        System.arraycopy(source, offset, buffer, filled, length);
-        filled += length;
+        System.arraycopy(source, offset, buffer, bufferedBytes, length);
+        bufferedBytes += length;
     }
 
     @Override
     public synchronized void flush() throws IOException {
-        if (filled > 0) {
+        if (bufferedBytes > 0) {
             queueBuffer();
             channel.flush();
         }
     }
 
     private void queueBuffer() throws IOException {
-        int length = filled;
-        filled = 0;
+        int length = bufferedBytes;
+        bufferedBytes = 0;
         if (length > 0) {
             queue(buffer, 0, length);
         }

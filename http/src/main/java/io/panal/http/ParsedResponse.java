@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 /// The response of a server that is not trusted, read in limited memory. The stream is its body, or what follows an
 /// upgrade; reading fails if the body is malformed or incomplete.
 public final class ParsedResponse extends BlockInput {
-    private static final int HEAD_BYTES = 16 << 10;
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int HEADER_BYTES_MAX = 16 << 10;
+    private static final int CHUNK_BYTES_MAX = 64 << 10;
 
     private final Source source;
     private final EmbeddedChannel decoder;
     private final HttpResponse head;
-    private ByteBuffer waiting = ByteBuffer.allocate(0);
-    private boolean isOver;
+    private ByteBuffer unreadBytes = ByteBuffer.allocate(0);
+    private boolean hasEnded;
 
     /// The server's bytes, in pieces of at most 64 KiB.
     @FunctionalInterface
@@ -43,7 +43,7 @@ public final class ParsedResponse extends BlockInput {
     /// @param method the method of the request
     public ParsedResponse(Source source, String method) throws IOException {
         this.source = source;
-        var limits = new HttpDecoderConfig().setMaxHeaderSize(HEAD_BYTES).setMaxChunkSize(PIECE_BYTES);
+        var limits = new HttpDecoderConfig().setMaxHeaderSize(HEADER_BYTES_MAX).setMaxChunkSize(CHUNK_BYTES_MAX);
         decoder = new EmbeddedChannel(new HttpResponseDecoder(limits) {
             @Override
             protected boolean isContentAlwaysEmpty(HttpMessage message) {
@@ -76,7 +76,7 @@ public final class ParsedResponse extends BlockInput {
             Optional<byte[]> piece = source.next();
             if (piece.isEmpty()) {
                 boolean _ = decoder.finish();
-            } else if (piece.get().length > PIECE_BYTES) {
+            } else if (piece.get().length > CHUNK_BYTES_MAX) {
                 throw new IOException("it sent a piece of %d bytes".formatted(piece.get().length));
             } else {
                 boolean _ = decoder.writeInbound(Unpooled.wrappedBuffer(piece.get()));
@@ -92,22 +92,22 @@ public final class ParsedResponse extends BlockInput {
 
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
-        while (!waiting.hasRemaining() && !isOver) {
+        while (!unreadBytes.hasRemaining() && !hasEnded) {
             Object part = decodeNext();
             if (part == null && status() != 101) {
                 throw new EOFException("its response ended early");
             }
-            isOver = part == null || (part instanceof LastHttpContent && status() != 101);
+            hasEnded = part == null || (part instanceof LastHttpContent && status() != 101);
             if ((part instanceof HttpContent content ? content.content() : part) instanceof ByteBuf bytes) {
-                waiting = ByteBuffer.wrap(ByteBufUtil.getBytes(bytes));
+                unreadBytes = ByteBuffer.wrap(ByteBufUtil.getBytes(bytes));
                 bytes.release();
             }
         }
-        if (!waiting.hasRemaining()) {
+        if (!unreadBytes.hasRemaining()) {
             return -1;
         }
-        int count = Math.min(length, waiting.remaining());
-        waiting.get(target, offset, count);
+        int count = Math.min(length, unreadBytes.remaining());
+        unreadBytes.get(target, offset, count);
         return count;
     }
 
@@ -115,9 +115,9 @@ public final class ParsedResponse extends BlockInput {
     @Override
     public int available() {
         if (decoder.inboundMessages().peek() instanceof HttpContent next) {
-            return waiting.remaining() + next.content().readableBytes();
+            return unreadBytes.remaining() + next.content().readableBytes();
         }
-        return waiting.remaining();
+        return unreadBytes.remaining();
     }
 
     @Override

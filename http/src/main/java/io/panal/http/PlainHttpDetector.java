@@ -14,14 +14,14 @@ import java.util.List;
 /// All other data goes to TLS, which reports its own errors.
 final class PlainHttpDetector extends ByteToMessageDecoder {
     /// The first five bytes of a request, as Go's HTTP server checks them.
-    private static final List<String> REQUESTS = List.of("GET /", "HEAD ", "POST ", "PUT /", "OPTIO", "DELET");
+    private static final List<String> HTTP_PREFIXES = List.of("GET /", "HEAD ", "POST ", "PUT /", "OPTIO", "DELET");
 
-    private static final int LOOKED_AT = 5;
+    private static final int PREFIX_BYTES = 5;
     private static final String RESPONSE =
             "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
 
     private final SslContext tls;
-    private boolean answered;
+    private boolean hasResponded;
 
     PlainHttpDetector(SslContext tls) {
         this.tls = tls;
@@ -29,15 +29,15 @@ final class PlainHttpDetector extends ByteToMessageDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf arrived, List<Object> out) {
-        if (answered) {
+        if (hasResponded) {
             arrived.skipBytes(arrived.readableBytes());
             return;
         }
-        if (arrived.readableBytes() < LOOKED_AT) {
+        if (arrived.readableBytes() < PREFIX_BYTES) {
             return;
         }
-        String begin = arrived.toString(arrived.readerIndex(), LOOKED_AT, StandardCharsets.US_ASCII);
-        if (REQUESTS.contains(begin)) {
+        String begin = arrived.toString(arrived.readerIndex(), PREFIX_BYTES, StandardCharsets.US_ASCII);
+        if (HTTP_PREFIXES.contains(begin)) {
             refuse(context, arrived);
         } else {
             // The bytes that have arrived go to the handler that replaces this one.
@@ -46,7 +46,7 @@ final class PlainHttpDetector extends ByteToMessageDecoder {
     }
 
     private void refuse(ChannelHandlerContext context, ByteBuf arrived) {
-        answered = true;
+        hasResponded = true;
         arrived.skipBytes(arrived.readableBytes());
         context.writeAndFlush(Unpooled.copiedBuffer(RESPONSE, StandardCharsets.US_ASCII))
                 .addListener(ChannelFutureListener.CLOSE);

@@ -28,7 +28,7 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
 
     /// Allows the next request; call this on the event loop.
     void readNext() {
-        decoder.isBetween = false;
+        decoder.isBetweenRequests = false;
         decoder.headBytes = 0;
     }
 
@@ -40,10 +40,10 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
 
         private final Encoder encoder;
         private final ConnectionLimits.Entry entry;
-        private boolean isBetween;
+        private boolean isBetweenRequests;
         private long headBytes;
         /// Netty's buffers keep the size of the connection's largest head.
-        private long mostHeadBytes;
+        private long peakHeadBytes;
 
         private Decoder(HttpDecoderConfig configuration, Encoder encoder, ConnectionLimits.Entry entry) {
             super(configuration);
@@ -57,7 +57,7 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
                 bytes.skipBytes(bytes.readableBytes());
                 return;
             }
-            if (isBetween) {
+            if (isBetweenRequests) {
                 out.add(bytes.readRetainedSlice(bytes.readableBytes()));
                 return;
             }
@@ -73,9 +73,9 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
             }
             for (Object part : out.subList(known, out.size())) {
                 if (part instanceof HttpRequest request) {
-                    encoder.answered = request.method();
+                    encoder.requestMethod = request.method();
                 }
-                isBetween = part instanceof LastHttpContent;
+                isBetweenRequests = part instanceof LastHttpContent;
             }
         }
 
@@ -86,14 +86,14 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
                 headBytes += "\n&/".indexOf(bytes.getByte(at)) < 0 ? BYTES_PER_BYTE : BYTES_PER_PART;
             }
             long waiting = bytes.readerIndex() == start ? bytes.readableBytes() : 0;
-            mostHeadBytes = Math.max(mostHeadBytes, headBytes + BYTES_PER_BYTE * waiting);
-            entry.chargeMemory(ConnectionLimits.MemoryUse.HEAD, mostHeadBytes);
+            peakHeadBytes = Math.max(peakHeadBytes, headBytes + BYTES_PER_BYTE * waiting);
+            entry.chargeMemory(ConnectionLimits.MemoryUse.HEAD, peakHeadBytes);
         }
     }
 
     /// The response to HEAD has the headers of the body that it omits.
     static final class Encoder extends HttpResponseEncoder {
-        private HttpMethod answered = HttpMethod.GET;
+        private HttpMethod requestMethod = HttpMethod.GET;
 
         private Encoder() {}
 
@@ -108,7 +108,7 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
 
         @Override
         protected boolean isContentAlwaysEmpty(HttpResponse response) {
-            return answered.equals(HttpMethod.HEAD) || super.isContentAlwaysEmpty(response);
+            return requestMethod.equals(HttpMethod.HEAD) || super.isContentAlwaysEmpty(response);
         }
     }
 }

@@ -10,11 +10,11 @@ import java.util.Optional;
 /// Finds the endpoint of a request: `/v1.52/containers/json` and `/containers/json` are the same.
 public final class Router implements Handler {
     private final List<Route> routes = new ArrayList<>();
-    private final Endpoint otherwise;
+    private final Endpoint fallback;
 
-    /// @param otherwise answers requests that match no route
-    public Router(Endpoint otherwise) {
-        this.otherwise = otherwise;
+    /// @param fallback answers requests that match no route
+    public Router(Endpoint fallback) {
+        this.fallback = fallback;
     }
 
     /// Answers like dockerd if the path does not exist, or not for this method.
@@ -52,10 +52,10 @@ public final class Router implements Handler {
             return;
         }
         List<String> segments = Route.segments(exchange.path());
-        Optional<ApiVersion> asked = ApiVersion.ofSegment(segments.getFirst());
-        ApiVersion version = asked.orElse(ApiVersion.NEWEST);
+        Optional<ApiVersion> requestedVersion = ApiVersion.ofSegment(segments.getFirst());
+        ApiVersion version = requestedVersion.orElse(ApiVersion.NEWEST);
         requireSupportedVersion(version);
-        List<String> path = asked.isPresent() ? segments.subList(1, segments.size()) : segments;
+        List<String> path = requestedVersion.isPresent() ? segments.subList(1, segments.size()) : segments;
         String decoded = "/" + String.join("/", path.stream().map(Query::decode).toList());
         for (Route route : routes) {
             Optional<Map<String, String>> names =
@@ -66,7 +66,7 @@ public final class Router implements Handler {
                 return;
             }
         }
-        interceptor.intercept("", new Call(exchange, version, decoded, Map.of()), otherwise);
+        interceptor.intercept("", new Call(exchange, version, decoded, Map.of()), fallback);
     }
 
     private static void requireSupportedVersion(ApiVersion version) throws HttpRefusal {

@@ -9,14 +9,14 @@ import java.nio.file.attribute.UserPrincipalNotFoundException;
 /// Finds the group that may use the unix socket, which gives root's rights. Like dockerd, uses the group `docker` if
 /// it exists.
 public final class SocketGroup {
-    private static final String USUAL = "docker";
+    private static final String DEFAULT_GROUP = "docker";
 
     private SocketGroup() {}
 
     /// @param name name or number of a group
     /// @throws IOException if there is none
     public static GroupPrincipal lookUp(String name) throws IOException {
-        if (name.equals(USUAL)) {
+        if (name.equals(DEFAULT_GROUP)) {
             return find();
         }
         try {
@@ -30,7 +30,7 @@ public final class SocketGroup {
     public static GroupPrincipal find() throws IOException {
         UserPrincipalLookupService names = FileSystems.getDefault().getUserPrincipalLookupService();
         try {
-            return names.lookupPrincipalByGroupName(USUAL);
+            return names.lookupPrincipalByGroupName(DEFAULT_GROUP);
         } catch (UserPrincipalNotFoundException _) {
             return names.lookupPrincipalByGroupName("root");
         }

@@ -43,9 +43,9 @@ public record Tls(Optional<Path> authority, Path certificate, Path key) {
         return context(TlsContexts.keys(List.of(serverKey)), TlsContexts.trustingAnyone(), ClientAuth.OPTIONAL);
     }
 
-    private static SslContext context(KeyManager keys, List<X509Certificate> authorities) {
+    private static SslContext context(KeyManager keys, List<X509Certificate> clientCas) {
         return context(
-                keys, TlsContexts.trusting(authorities), authorities.isEmpty() ? ClientAuth.NONE : ClientAuth.REQUIRE);
+                keys, TlsContexts.trusting(clientCas), clientCas.isEmpty() ? ClientAuth.NONE : ClientAuth.REQUIRE);
     }
 
     private static SslContext context(KeyManager keys, TrustManager trust, ClientAuth clients) {

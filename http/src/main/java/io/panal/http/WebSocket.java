@@ -33,23 +33,23 @@ public final class WebSocket implements Closeable {
     /// RFC 6455, section 1.3: the constant that is hashed with the client's key.
     private static final String PROTOCOL_ID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     /// Limit for a message; typed or pasted text is shorter.
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MESSAGE_BYTES_MAX = 1 << 20;
     private static final int CHUNK_BYTES = 1 << 14;
 
     private final Exchange exchange;
-    private final Duplex wire;
-    private final EmbeddedChannel arriving = new EmbeddedChannel(
+    private final Duplex rawStreams;
+    private final EmbeddedChannel decoder = new EmbeddedChannel(
             new WebSocket13FrameDecoder(WebSocketDecoderConfig.newBuilder()
-                    .maxFramePayloadLength(MOST_BYTES)
+                    .maxFramePayloadLength(MESSAGE_BYTES_MAX)
                     .build()),
-            new WebSocketFrameAggregator(MOST_BYTES));
-    private final EmbeddedChannel departing = new EmbeddedChannel(new WebSocket13FrameEncoder(false));
-    private final ReentrantLock sending = new ReentrantLock();
-    private volatile long heardNanos = System.nanoTime();
+            new WebSocketFrameAggregator(MESSAGE_BYTES_MAX));
+    private final EmbeddedChannel encoder = new EmbeddedChannel(new WebSocket13FrameEncoder(false));
+    private final ReentrantLock sendLock = new ReentrantLock();
+    private volatile long lastReceivedNanos = System.nanoTime();
 
-    private WebSocket(Exchange exchange, Duplex wire) {
+    private WebSocket(Exchange exchange, Duplex rawStreams) {
         this.exchange = exchange;
-        this.wire = wire;
+        this.rawStreams = rawStreams;
     }
 
     /// A client's message.
@@ -64,10 +64,10 @@ public final class WebSocket implements Closeable {
     ///
     /// @throws HttpRefusal 426 if the request is for something else, 400 if its key is missing
     public static WebSocket accept(Exchange exchange) throws IOException {
-        boolean isAsked = exchange.header("Upgrade")
+        boolean isWebSocketUpgrade = exchange.header("Upgrade")
                 .map(protocol -> protocol.toLowerCase(Locale.ROOT).equals("websocket"))
                 .orElse(false);
-        if (!isAsked || !exchange.header("Sec-WebSocket-Version").orElse("").equals("13")) {
+        if (!isWebSocketUpgrade || !exchange.header("Sec-WebSocket-Version").orElse("").equals("13")) {
             exchange.responseHeader("Sec-WebSocket-Version", "13");
             throw new HttpRefusal(426, "this address needs a websocket: connect to it with version 13 of the protocol");
         }
@@ -94,7 +94,7 @@ public final class WebSocket implements Closeable {
         byte[] chunk = new byte[CHUNK_BYTES];
         long collected = 0;
         while (true) {
-            Object next = arriving.readInbound();
+            Object next = decoder.readInbound();
             if (next instanceof WebSocketFrame frame) {
                 Optional<Message> message = handleFrame(frame);
                 if (message.isPresent() || frame instanceof CloseWebSocketFrame) {
@@ -102,16 +102,16 @@ public final class WebSocket implements Closeable {
                 }
                 continue;
             }
-            int count = wire.input().read(chunk);
+            int count = rawStreams.input().read(chunk);
             if (count < 0) {
                 return Optional.empty();
             }
-            heardNanos = System.nanoTime();
+            lastReceivedNanos = System.nanoTime();
             // The answers to pings arrive between the parts of a message too.
-            collected = Math.min(collected + count, 2 * MOST_BYTES);
+            collected = Math.min(collected + count, 2 * MESSAGE_BYTES_MAX);
             exchange.chargeMemory(collected);
             try {
-                arriving.writeInbound(Unpooled.copiedBuffer(chunk, 0, count));
+                decoder.writeInbound(Unpooled.copiedBuffer(chunk, 0, count));
             } catch (CorruptedWebSocketFrameException broken) {
                 write(new CloseWebSocketFrame(broken.closeStatus(), ""));
                 return Optional.empty();
@@ -170,22 +170,22 @@ public final class WebSocket implements Closeable {
 
     /// Time since the client's last message or answer.
     public long silentNanos() {
-        return System.nanoTime() - heardNanos;
+        return System.nanoTime() - lastReceivedNanos;
     }
 
     private void write(WebSocketFrame frame) throws IOException {
-        try (var _ = HeldLock.lock(sending)) {
-            departing.writeOutbound(frame);
-            for (@Nullable ByteBuf part = departing.readOutbound(); part != null; part = departing.readOutbound()) {
-                part.readBytes(wire.output(), part.readableBytes());
+        try (var _ = HeldLock.lock(sendLock)) {
+            encoder.writeOutbound(frame);
+            for (@Nullable ByteBuf part = encoder.readOutbound(); part != null; part = encoder.readOutbound()) {
+                part.readBytes(rawStreams.output(), part.readableBytes());
                 part.release();
             }
-            wire.output().flush();
+            rawStreams.output().flush();
         }
     }
 
     @Override
     public void close() throws IOException {
-        wire.close();
+        rawStreams.close();
     }
 }

@@ -29,36 +29,36 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(30)
 class ConnectionLimitsTest {
-    private static final Duration SHORT = Duration.ofSeconds(2);
-    private static final Duration LONG = Duration.ofMinutes(1);
-    private static final int FRESH = 8;
-    private static final int USED = 4;
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
+    private static final int UNUSED_CONNECTIONS_MAX = 8;
+    private static final int USED_CONNECTIONS_MAX = 4;
     private static final String HELLO = "GET /hello HTTP/1.1\r\nHost: x\r\n\r\n";
 
     @TempDir
     Path folder;
 
-    private final CountDownLatch end = new CountDownLatch(1);
+    private final CountDownLatch releaseHandlers = new CountDownLatch(1);
     private final List<Socket> opened = new ArrayList<>();
     private HttpServer server;
     private InetSocketAddress address;
 
-    private void startServer(Duration firstByte) throws IOException {
+    private void startServer(Duration firstByteTimeout) throws IOException {
         var router = new Router(Router::notFound)
                 .on("GET", "/hello", call -> call.exchange().respond(200, "text/plain", "hello".getBytes(UTF_8)))
                 .on("GET", "/wait", call -> {
                     try (var out = call.exchange().stream(200, "text/plain")) {
                         out.write("begun".getBytes(UTF_8));
                         out.flush();
-                        end.await();
+                        releaseHandlers.await();
                     } catch (InterruptedException _) {
                         Thread.currentThread().interrupt();
                     }
                 });
-        var timeouts = new ClientLimits.Timeouts(firstByte, LONG, LONG, LONG);
+        var timeouts = new ClientLimits.Timeouts(firstByteTimeout, LONG_TIMEOUT, LONG_TIMEOUT, LONG_TIMEOUT);
         server = new HttpServer(
                 router,
-                new ClientLimits(1024, 2048, 1000, new ClientLimits.Connections(FRESH, USED, true), timeouts),
+                new ClientLimits(1024, 2048, 1000, new ClientLimits.Connections(UNUSED_CONNECTIONS_MAX, USED_CONNECTIONS_MAX, true), timeouts),
                 Map.of());
         server.listenUnix(
                 folder.resolve("api.sock"),
@@ -68,7 +68,7 @@ class ConnectionLimitsTest {
 
     @BeforeEach
     void start() throws IOException {
-        startServer(LONG);
+        startServer(LONG_TIMEOUT);
     }
 
     @AfterEach
@@ -76,7 +76,7 @@ class ConnectionLimitsTest {
         for (Socket socket : opened) {
             socket.close();
         }
-        end.countDown();
+        releaseHandlers.countDown();
         server.close();
     }
 
@@ -116,11 +116,11 @@ class ConnectionLimitsTest {
     @Test
     void manyUnusedConnectionsDoNotBlockOtherClients() throws IOException {
         Socket first = connect(1);
-        for (int i = 1; i < 3 * FRESH; i++) {
+        for (int i = 1; i < 3 * UNUSED_CONNECTIONS_MAX; i++) {
             connect(1);
         }
         Socket newcomer = connect(2);
-        for (int i = 0; i < 3 * FRESH; i++) {
+        for (int i = 0; i < 3 * UNUSED_CONNECTIONS_MAX; i++) {
             connect(1);
         }
 
@@ -143,7 +143,7 @@ class ConnectionLimitsTest {
         Socket idle = connect(1);
         assertThat(sendRequest(idle, HELLO)).isEqualTo("HTTP/1.1 200 OK");
         List<Socket> busy = new ArrayList<>();
-        for (int i = 0; i < USED; i++) {
+        for (int i = 0; i < USED_CONNECTIONS_MAX; i++) {
             busy.add(connect(1));
             assertThat(sendRequest(busy.getLast(), "GET /wait HTTP/1.1\r\nHost: x\r\n\r\n"))
                     .isEqualTo("HTTP/1.1 200 OK");
@@ -169,7 +169,7 @@ class ConnectionLimitsTest {
     @Test
     void aConnectionWithoutARequestIsClosedAfterTheTimeLimit() throws IOException {
         server.close();
-        startServer(SHORT);
+        startServer(SHORT_TIMEOUT);
         Socket silent = connect(1);
 
         assertThat(isClosed(silent)).isTrue();

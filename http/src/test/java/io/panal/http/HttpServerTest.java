@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(30)
 class HttpServerTest {
-    private static final ClientLimits SMALL = new ClientLimits(
+    private static final ClientLimits SMALL_LIMITS = new ClientLimits(
             1024,
             2048,
             1000,
@@ -48,7 +48,7 @@ class HttpServerTest {
     @BeforeEach
     void start() throws IOException {
         socket = folder.resolve("api.sock");
-        server = new HttpServer(router(), SMALL, Map.of("Api-Version", "1.52", "Ostype", "linux"));
+        server = new HttpServer(router(), SMALL_LIMITS, Map.of("Api-Version", "1.52", "Ostype", "linux"));
         server.listenUnix(
                 socket,
                 Files.readAttributes(socket.getParent(), PosixFileAttributes.class)
@@ -376,7 +376,7 @@ class HttpServerTest {
 
     @Test
     void aSecondServerCannotReplaceASocketInUse() throws IOException {
-        try (var second = new HttpServer(router(), SMALL, Map.of())) {
+        try (var second = new HttpServer(router(), SMALL_LIMITS, Map.of())) {
             assertThatThrownBy(() -> second.listenUnix(socket)).hasMessageContaining("another daemon listens on");
         }
         assertThat(sendRequest(formatGet("/hello"))).contains("hello");

@@ -47,8 +47,8 @@ class MemoryBudgetTest {
             try (var http = new HttpServer(handler, ClientLimits.standard(), Map.of());
                     var engine = new HttpServer(handler, ClientLimits.ofRoot(), Map.of())) {
                 IO.println(http.listenTcp(any).getPort());
-                for (HttpServer each : List.of(http, engine)) {
-                    IO.println(each.listenTls(any, serverKey.keys().getPrivate(), serverKey.certificate())
+                for (HttpServer tlsServer : List.of(http, engine)) {
+                    IO.println(tlsServer.listenTls(any, serverKey.keys().getPrivate(), serverKey.certificate())
                             .getPort());
                 }
                 int _ = System.in.read();

@@ -50,7 +50,7 @@ class TlsTest {
     @TempDir
     Path folder;
 
-    private CertificateWithKeys authority;
+    private CertificateWithKeys ca;
     private HttpServer server;
     private InetSocketAddress address;
 
@@ -58,10 +58,10 @@ class TlsTest {
 
     @BeforeEach
     void start() throws Exception {
-        authority = issueCertificate("authority", Optional.empty());
-        CertificateWithKeys serverKey = issueCertificate("server", Optional.of(authority));
+        ca = issueCertificate("authority", Optional.empty());
+        CertificateWithKeys serverKey = issueCertificate("server", Optional.of(ca));
         var tls = new Tls(
-                Optional.of(writePem("ca.pem", "CERTIFICATE", authority.certificate().getEncoded())),
+                Optional.of(writePem("ca.pem", "CERTIFICATE", ca.certificate().getEncoded())),
                 writePem("server.pem", "CERTIFICATE", serverKey.certificate().getEncoded()),
                 writePem("key.pem", "PRIVATE KEY", serverKey.keys().getPrivate().getEncoded()));
         var router = new Router(Router::notFound)
@@ -111,7 +111,7 @@ class TlsTest {
     private SSLSocket connect(Optional<CertificateWithKeys> clientKey) throws Exception {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
-        trusted.setCertificateEntry("ca", authority.certificate());
+        trusted.setCertificateEntry("ca", ca.certificate());
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(trusted);
         KeyStore keys = KeyStore.getInstance("PKCS12");
@@ -132,7 +132,7 @@ class TlsTest {
 
     @Test
     void aClientWithACertificateOfTheCaIsServed() throws Exception {
-        try (SSLSocket socket = connect(Optional.of(issueCertificate("client", Optional.of(authority))))) {
+        try (SSLSocket socket = connect(Optional.of(issueCertificate("client", Optional.of(ca))))) {
             socket.getOutputStream()
                     .write("GET /hello HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".getBytes(UTF_8));
             assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
@@ -142,8 +142,8 @@ class TlsTest {
 
     @Test
     void aClientWithoutATrustedCertificateIsRefused() throws Exception {
-        CertificateWithKeys stranger = issueCertificate("stranger", Optional.of(issueCertificate("other authority", Optional.empty())));
-        for (Optional<CertificateWithKeys> clientKey : List.of(Optional.<CertificateWithKeys>empty(), Optional.of(stranger))) {
+        CertificateWithKeys untrustedClient = issueCertificate("stranger", Optional.of(issueCertificate("other authority", Optional.empty())));
+        for (Optional<CertificateWithKeys> clientKey : List.of(Optional.<CertificateWithKeys>empty(), Optional.of(untrustedClient))) {
             try (SSLSocket socket = connect(clientKey)) {
                 assertThatThrownBy(() -> {
                             socket.getOutputStream().write("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(UTF_8));
@@ -172,23 +172,23 @@ class TlsTest {
 
     @Test
     void anUnfinishedHandshakeIsClosedAfterTheTimeLimit() throws Exception {
-        List<Socket> strangers = new ArrayList<>();
+        List<Socket> stalledClients = new ArrayList<>();
         // Sends nothing; the first byte of a handshake; an incomplete record.
-        for (byte[] begun : List.of(new byte[0], new byte[] {0x16}, new byte[] {0x16, 3, 1, 2, 0, 1})) {
-            strangers.add(new Socket(address.getAddress(), address.getPort()));
-            strangers.getLast().getOutputStream().write(begun);
+        for (byte[] partialHandshake : List.of(new byte[0], new byte[] {0x16}, new byte[] {0x16, 3, 1, 2, 0, 1})) {
+            stalledClients.add(new Socket(address.getAddress(), address.getPort()));
+            stalledClients.getLast().getOutputStream().write(partialHandshake);
         }
-        for (Socket stranger : strangers) {
-            try (stranger) {
-                stranger.setSoTimeout(20_000);
-                assertThat(stranger.getInputStream().readAllBytes()).isEmpty();
+        for (Socket stalledClient : stalledClients) {
+            try (stalledClient) {
+                stalledClient.setSoTimeout(20_000);
+                assertThat(stalledClient.getInputStream().readAllBytes()).isEmpty();
             }
         }
     }
 
     @Test
     void anUpgradedStreamSurvivesAHalfClose() throws Exception {
-        try (SSLSocket socket = connect(Optional.of(issueCertificate("client", Optional.of(authority))))) {
+        try (SSLSocket socket = connect(Optional.of(issueCertificate("client", Optional.of(ca))))) {
             socket.getOutputStream()
                     .write("POST /attach HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n"
                             .getBytes(UTF_8));

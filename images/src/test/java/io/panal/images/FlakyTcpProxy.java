@@ -16,14 +16,14 @@ public final class FlakyTcpProxy implements AutoCloseable {
     private final ServerSocket listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final InetSocketAddress target;
     private final List<Socket> open = new CopyOnWriteArrayList<>();
-    private final AtomicInteger cuts;
-    private final int after;
+    private final AtomicInteger cutsLeft;
+    private final int cutAfterBytes;
 
     /// @param cuts total number of connections to cut
-    public FlakyTcpProxy(InetSocketAddress target, int cuts, int after) throws IOException {
+    public FlakyTcpProxy(InetSocketAddress target, int cuts, int cutAfterBytes) throws IOException {
         this.target = target;
-        this.cuts = new AtomicInteger(cuts);
-        this.after = after;
+        this.cutsLeft = new AtomicInteger(cuts);
+        this.cutAfterBytes = cutAfterBytes;
         Thread.ofPlatform().daemon().start(this::accept);
     }
 
@@ -33,7 +33,7 @@ public final class FlakyTcpProxy implements AutoCloseable {
 
     /// The number of connections that will still be cut.
     public int remainingCuts() {
-        return Math.max(0, cuts.get());
+        return Math.max(0, cutsLeft.get());
     }
 
     private void accept() {
@@ -60,7 +60,7 @@ public final class FlakyTcpProxy implements AutoCloseable {
             for (int count; (count = in.read(bytes)) >= 0; ) {
                 out.write(bytes, 0, count);
                 passed += count;
-                if (passed > after && cuts.getAndDecrement() > 0) {
+                if (passed > cutAfterBytes && cutsLeft.getAndDecrement() > 0) {
                     return;
                 }
             }

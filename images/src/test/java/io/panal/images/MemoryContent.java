@@ -26,8 +26,8 @@ public final class MemoryContent implements ContentSink, ContentSource {
     public final Map<Digest, byte[]> blobs = new ConcurrentHashMap<>();
     public final Map<Digest, ByteArrayOutputStream> partial = new ConcurrentHashMap<>();
     public final Map<Reference, Digest> names = new ConcurrentHashMap<>();
-    public final Map<Digest, AtomicInteger> writers = new ConcurrentHashMap<>();
-    private final Set<Digest> written = ConcurrentHashMap.newKeySet();
+    public final Map<Digest, AtomicInteger> writerCounts = new ConcurrentHashMap<>();
+    private final Set<Digest> lockedDigests = ConcurrentHashMap.newKeySet();
 
     @Override
     public boolean has(Digest digest) {
@@ -52,10 +52,10 @@ public final class MemoryContent implements ContentSink, ContentSource {
 
     @Override
     public Writer open(Descriptor blob) throws IOException {
-        if (!written.add(blob.digest())) {
+        if (!lockedDigests.add(blob.digest())) {
             throw new IOException("ref " + blob.digest() + " locked: unavailable");
         }
-        writers.computeIfAbsent(blob.digest(), _ -> new AtomicInteger()).incrementAndGet();
+        writerCounts.computeIfAbsent(blob.digest(), _ -> new AtomicInteger()).incrementAndGet();
         ByteArrayOutputStream bytes = partial.computeIfAbsent(blob.digest(), _ -> new ByteArrayOutputStream());
         return new Writer() {
             @Override
@@ -87,7 +87,7 @@ public final class MemoryContent implements ContentSink, ContentSource {
 
             @Override
             public void close() {
-                written.remove(blob.digest());
+                lockedDigests.remove(blob.digest());
             }
         };
     }

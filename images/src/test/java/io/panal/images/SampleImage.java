@@ -59,7 +59,7 @@ public final class SampleImage {
         return json(new Descriptor(type, digest, bytes.length));
     }
 
-    public static Map<String, Object> json(Descriptor one) {
-        return Map.of("mediaType", one.mediaType(), "digest", one.digest().toString(), "size", one.size());
+    public static Map<String, Object> json(Descriptor descriptor) {
+        return Map.of("mediaType", descriptor.mediaType(), "digest", descriptor.digest().toString(), "size", descriptor.size());
     }
 }

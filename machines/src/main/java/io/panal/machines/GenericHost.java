@@ -19,7 +19,7 @@ import java.util.List;
 ///
 /// As in docker-machine's driver, it can be restarted, but not started or stopped.
 record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, MachineFolder folder) implements MachineHost {
-    private static final int PROBE_MILLIS = 1_000;
+    private static final int SSH_PROBE_TIMEOUT_MILLIS = 1_000;
 
     private Server server() {
         var ssh = new Ssh(machine.address(), driver.login(), folder.path().resolve("known_hosts"));
@@ -33,7 +33,7 @@ record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Mac
             socket.connect(
                     new InetSocketAddress(
                             machine.address().toString(), driver.login().port()),
-                    PROBE_MILLIS);
+                    SSH_PROBE_TIMEOUT_MILLIS);
             return true;
         } catch (IOException silent) {
             return false;
@@ -61,9 +61,9 @@ record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Mac
         throw unsupportedAction("kill", "To shut it down: panal machine ssh %s sudo poweroff");
     }
 
-    private MachineFailure unsupportedAction(String what, String instead) {
-        return new MachineFailure(("generic driver does not support %s: \"%s\" is an existing server.  " + instead)
-                .formatted(what, machine.name(), machine.name()));
+    private MachineFailure unsupportedAction(String action, String advice) {
+        return new MachineFailure(("generic driver does not support %s: \"%s\" is an existing server.  " + advice)
+                .formatted(action, machine.name(), machine.name()));
     }
 
     @Override

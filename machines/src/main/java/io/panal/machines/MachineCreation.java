@@ -50,19 +50,19 @@ final class MachineCreation {
         var reasons = new ArrayList<String>();
         var outcomes = new ArrayList<Future<Machine>>();
         try (var threads = CommandThreads.perTask()) {
-            var before = new CountDownLatch(0);
+            var lastRegistered = new CountDownLatch(0);
             for (var plan : plans) {
-                var turn = before;
+                var predecessorRegistered = lastRegistered;
                 var registered = new CountDownLatch(1);
                 outcomes.add(threads.submit(() -> {
                     try {
-                        turn.await();
+                        predecessorRegistered.await();
                         return create(plan, progress, registered::countDown);
                     } finally {
                         registered.countDown();
                     }
                 }));
-                before = registered;
+                lastRegistered = registered;
             }
             for (var outcome : outcomes) {
                 awaitFailureMessage(outcome).ifPresent(reasons::add);
@@ -90,20 +90,20 @@ final class MachineCreation {
         }
     }
 
-    /// @param registered called as soon as the machine has its address
-    Machine create(MachinePlan plan, StepProgress progress, Runnable registered) throws IOException {
+    /// @param onRegistered called as soon as the machine has its address
+    Machine create(MachinePlan plan, StepProgress progress, Runnable onRegistered) throws IOException {
         progress.report(plan.name(), "Running pre-create checks...");
         Requirements.check(storage, plan);
         storage.createDirectories();
         return ExclusiveFileLock.callLocked(locks.ofMachine(plan.name()), lock -> {
             var machine = registerOrCleanUp(plan, lock);
-            registered.run();
+            onRegistered.run();
             progress.report(plan.name(), "Creating machine...");
-            var response = setUp(machine, lock, progress);
+            var readiness = setUp(machine, lock, progress);
             // From here on the machine runs, and stays even if this command fails.
             var completed = machine.withCreationComplete();
             storage.save(completed);
-            response.await(line -> progress.report(plan.name(), line));
+            readiness.await(line -> progress.report(plan.name(), line));
             progress.report(plan.name(), Machines.UP);
             return completed;
         });
@@ -113,9 +113,9 @@ final class MachineCreation {
         var name = machine.name();
         try {
             certify(machine);
-            var response = new Hosts(site, storage).of(machine).create(progress);
+            var readiness = new Hosts(site, storage).of(machine).create(progress);
             progress.report(name, "Checking connection to Docker...");
-            return response;
+            return readiness;
         } catch (IOException | RuntimeException failure) {
             removal.remove(name, lock);
             throw failure;
@@ -184,13 +184,13 @@ final class MachineCreation {
 
     /// Creates the machine's certificates, and replaces existing ones.
     void certify(Machine machine) throws IOException {
-        var authority = ExclusiveFileLock.callLocked(locks.ofStorage(), _ -> MachineCa.openOrCreate(storage.certificates()));
+        var ca = ExclusiveFileLock.callLocked(locks.ofStorage(), _ -> MachineCa.openOrCreate(storage.certificates()));
         var names = new ArrayList<>(
                 List.of(machine.address().toString(), machine.name().text(), "localhost", "127.0.0.1"));
         machine.plan().alternativeNames().stream()
                 .filter(name -> !names.contains(name))
                 .forEach(names::add);
-        authority.issueServerCertificate(folder(machine).path(), machine.name().text(), names);
+        ca.issueServerCertificate(folder(machine).path(), machine.name().text(), names);
     }
 
     private MachineFolder folder(Machine machine) {

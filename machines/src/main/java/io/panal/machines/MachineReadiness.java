@@ -24,22 +24,22 @@ final class MachineReadiness {
 
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-    private static final int FAILED_STARTS = 3;
-    private static final long LONGEST_TAIL = 64 * 1024;
+    private static final int DAEMON_EXITS_MAX = 3;
+    private static final long LOG_TAIL_BYTES_MAX = 64 * 1024;
     private static final int TAIL_LINES = 15;
 
     private final Machine machine;
     private final MachineFolder folder;
     private final LocalHost host;
     private final DaemonProbe client;
-    private final long logBegin;
+    private final long logStartOffset;
 
-    private MachineReadiness(Machine machine, MachineFolder folder, LocalHost host, long logBegin) throws IOException {
+    private MachineReadiness(Machine machine, MachineFolder folder, LocalHost host, long logStartOffset) throws IOException {
         this.machine = machine;
         this.folder = folder;
         this.host = host;
         this.client = DaemonProbe.fromCertificates(folder.path());
-        this.logBegin = logBegin;
+        this.logStartOffset = logStartOffset;
     }
 
     /// Call this before the machine starts: everything logged from here on belongs to this start.
@@ -60,9 +60,9 @@ final class MachineReadiness {
                 return;
             } catch (IOException notYet) {
                 var log = readLogOfThisStart();
-                var ends = log.split("machine: " + InitScript.DAEMON_ENDED, -1).length - 1;
-                if (ends >= FAILED_STARTS) {
-                    throw startFailure("ended %d times".formatted(ends), log, notYet);
+                var daemonExits = log.split("machine: " + InitScript.DAEMON_ENDED, -1).length - 1;
+                if (daemonExits >= DAEMON_EXITS_MAX) {
+                    throw startFailure("ended %d times".formatted(daemonExits), log, notYet);
                 }
                 if (timeout.isOver(cpuSteps())) {
                     throw startFailure("does not respond " + timeout.describeElapsed(), log, notYet);
@@ -89,7 +89,7 @@ final class MachineReadiness {
         }
     }
 
-    private MachineFailure startFailure(String what, String log, IOException cause) {
+    private MachineFailure startFailure(String symptom, String log, IOException cause) {
         var lines = log.lines().toList();
         var tail = lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size());
         return new MachineFailure(
@@ -98,7 +98,7 @@ final class MachineReadiness {
                 %s
                 The machine stays as it is: inspect it with "panal machine ssh %s", remove it with "panal machine rm %s\"""".formatted(
                                 machine.name(),
-                                what,
+                                symptom,
                                 cause.getMessage(),
                                 folder.log(),
                                 tail.isEmpty() ? "  (nothing)" : "  " + String.join("\n  ", tail),
@@ -109,7 +109,7 @@ final class MachineReadiness {
 
     private String readLogOfThisStart() throws IOException {
         try (var file = new RandomAccessFile(folder.log().toFile(), "r")) {
-            var from = Math.max(Math.min(logBegin, file.length()), file.length() - LONGEST_TAIL);
+            var from = Math.max(Math.min(logStartOffset, file.length()), file.length() - LOG_TAIL_BYTES_MAX);
             file.seek(from);
             var bytes = new byte[(int) (file.length() - from)];
             file.readFully(bytes);

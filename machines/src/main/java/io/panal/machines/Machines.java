@@ -194,7 +194,7 @@ public final class Machines {
     ///
     /// @param timeout the time limit for connecting to the engine, and again for its answer
     public MachineListing listing(MachineName name, Duration timeout) throws IOException {
-        var began = System.nanoTime();
+        var startNanos = System.nanoTime();
         Optional<Machine> record;
         try {
             record = storage.load(name);
@@ -217,14 +217,14 @@ public final class Machines {
         var error = state == MachineState.ERROR ? unfinishedCreationMessage(name) : "";
         if (state == MachineState.RUNNING) {
             try {
-                var answered = queryEngine(machine, timeout);
-                engine = Optional.of(answered);
-                error = answered.warning();
-            } catch (IOException silent) {
-                error = "Unable to query docker version: " + silent.getMessage();
+                var reportedEngine = queryEngine(machine, timeout);
+                engine = Optional.of(reportedEngine);
+                error = reportedEngine.warning();
+            } catch (IOException failure) {
+                error = "Unable to query docker version: " + failure.getMessage();
             }
         }
-        return new MachineListing(name, record, state, engine, error, Duration.ofNanos(System.nanoTime() - began));
+        return new MachineListing(name, record, state, engine, error, Duration.ofNanos(System.nanoTime() - startNanos));
     }
 
     /// The output of `inspect`: the record in docker-machine's format.
@@ -236,17 +236,17 @@ public final class Machines {
     public ReportedEngine queryEngine(Machine machine, Duration timeout) throws IOException {
         var engine = new InetSocketAddress(machine.address().toString(), Machine.ENGINE_PORT);
         var response = DaemonProbe.fromCertificates(folder(machine).path()).fetch(engine, "/info", timeout);
-        var facts = StoreJson.read(response);
-        if (!(facts.get("ServerVersion") instanceof String version)) {
+        var info = StoreJson.read(response);
+        if (!(info.get("ServerVersion") instanceof String version)) {
             throw new IOException("the engine reports no version");
         }
         var role = "";
-        if (facts.get("Swarm") instanceof Map<?, ?> swarm && "active".equals(swarm.get("LocalNodeState"))) {
+        if (info.get("Swarm") instanceof Map<?, ?> swarm && "active".equals(swarm.get("LocalNodeState"))) {
             role = Boolean.TRUE.equals(swarm.get("ControlAvailable")) ? "manager" : "worker";
         }
         var warnings = new ArrayList<String>();
-        if (facts.get("Warnings") instanceof List<?> told) {
-            told.forEach(each -> warnings.add(String.valueOf(each).replaceFirst("^WARNING: ", "")));
+        if (info.get("Warnings") instanceof List<?> reportedWarnings) {
+            reportedWarnings.forEach(warning -> warnings.add(String.valueOf(warning).replaceFirst("^WARNING: ", "")));
         }
         return new ReportedEngine(version, role, String.join("; ", warnings));
     }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /// Waits for the daemon of a host that is reached by SSH. If it does not answer, asks the host for the reason.
 record ServerReadiness(Server server) implements MachineHost.Readiness {
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration QUESTION_INTERVAL = Duration.ofSeconds(15);
+    private static final Duration SSH_CHECK_INTERVAL = Duration.ofSeconds(15);
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -25,8 +25,8 @@ record ServerReadiness(Server server) implements MachineHost.Readiness {
         var client = DaemonProbe.fromCertificates(server.folder().path());
         var engine = new InetSocketAddress(server.machine().address().toString(), Machine.ENGINE_PORT);
         var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
-        var questioned = System.nanoTime();
-        var starting = "";
+        var lastCheckNanos = System.nanoTime();
+        var startupProgress = "";
         var isListening = false;
         while (true) {
             try {
@@ -37,13 +37,13 @@ record ServerReadiness(Server server) implements MachineHost.Readiness {
                 if (isListening && isConnectionFailure(notYet)) {
                     throw blockedPortFailure(notYet);
                 }
-                if (timeout.isOver(starting)) {
+                if (timeout.isOver(startupProgress)) {
                     throw noResponseFailure(notYet, timeout);
                 }
-                if (now - questioned > QUESTION_INTERVAL.toNanos()) {
+                if (now - lastCheckNanos > SSH_CHECK_INTERVAL.toNanos()) {
                     isListening = server.isListening(Machine.ENGINE_PORT);
-                    starting = server.readStartupProgress();
-                    questioned = now;
+                    startupProgress = server.readStartupProgress();
+                    lastCheckNanos = now;
                 }
             }
             if (timeout.isReminderDue()) {

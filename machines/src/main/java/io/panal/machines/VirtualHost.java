@@ -56,9 +56,9 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Mac
         identity().ensureSshKey();
         hardware().create(steps);
         steps.accept("Starting a virtual machine at %s...".formatted(machine.address()));
-        var response = start();
+        var readiness = start();
         server().install(driver.software(), DebianPackageFinder.of(site), steps);
-        return response;
+        return readiness;
     }
 
     @Override

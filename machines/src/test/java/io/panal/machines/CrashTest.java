@@ -51,12 +51,12 @@ class CrashTest {
                         step)
                 .redirectErrorStream(true)
                 .start();
-        var said = new StringBuilder();
+        var output = new StringBuilder();
         try (var lines = new BufferedReader(new InputStreamReader(creation.getInputStream()))) {
             for (var line = lines.readLine(); line != null && !line.startsWith(step); line = lines.readLine()) {
-                said.append(line).append('\n');
+                output.append(line).append('\n');
             }
-            assertThat(creation.isAlive()).as(said.toString()).isTrue();
+            assertThat(creation.isAlive()).as(output.toString()).isTrue();
             creation.destroyForcibly().waitFor();
         }
     }

@@ -11,12 +11,12 @@ final class Eventually {
 
     private Eventually() {}
 
-    static void assertEquals(String expected, Callable<String> look) throws Exception {
+    static void assertEquals(String expected, Callable<String> probe) throws Exception {
         var deadline = System.nanoTime() + TIMEOUT.toNanos();
-        var seen = look.call();
+        var seen = probe.call();
         while (!seen.equals(expected) && System.nanoTime() < deadline) {
             Thread.sleep(20);
-            seen = look.call();
+            seen = probe.call();
         }
         assertThat(seen).isEqualTo(expected);
     }

@@ -25,7 +25,7 @@ class GenericHostTest {
     private static MachinePlan plan(SshHost host, String key, String software) throws IOException {
         var engine = new EngineOptions(List.of(), List.of("A=100% $b"), List.of(), List.of("zone=a b"), List.of(), "");
         var driver =
-                new Driver.Generic(host.address(), new SshLogin(SshLogin.ROOT, SshLogin.USUAL_PORT, key), software);
+                new Driver.Generic(host.address(), new SshLogin(SshLogin.ROOT, SshLogin.DEFAULT_PORT, key), software);
         return new MachinePlan(NAME, driver, engine, List.of());
     }
 

@@ -51,10 +51,10 @@ class MachineHostTest {
         }
     }
 
-    private static String readCgroupSetting(Lab lab, String controller, String unified, String previous) throws IOException {
-        var file = Path.of("/sys/fs/cgroup", lab.site.key(), unified);
+    private static String readCgroupSetting(Lab lab, String controller, String v2File, String v1File) throws IOException {
+        var file = Path.of("/sys/fs/cgroup", lab.site.key(), v2File);
         return Files.readString(
-                        Files.exists(file) ? file : Path.of("/sys/fs/cgroup", controller, lab.site.key(), previous))
+                        Files.exists(file) ? file : Path.of("/sys/fs/cgroup", controller, lab.site.key(), v1File))
                 .strip();
     }
 

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /// A host with a real SSH server. It has its own network and processes, and an overlay on this host's files.
 final class SshHost implements AutoCloseable {
-    private static final String BEGIN = """
+    private static final String SETUP_SCRIPT = """
             set -e
             ip netns add panal-ssh
             ip link add panal-ssh type veth peer name eth0 netns panal-ssh
@@ -18,7 +18,7 @@ final class SshHost implements AutoCloseable {
             ip -n panal-ssh link set lo up
             ssh-keygen -q -t ed25519 -N '' -f {PLACE}/key
             """;
-    private static final String INSIDE = """
+    private static final String SERVER_SCRIPT = """
             set -e
             cd {PLACE}
             mount -t tmpfs tmpfs top
@@ -58,12 +58,12 @@ final class SshHost implements AutoCloseable {
             exec chroot root dropbear -F -E -R -s -p 22
             """;
 
-    private final Path place;
+    private final Path directory;
     private final String network;
     private final Process server;
 
     private SshHost(Path place, String network, Process server) {
-        this.place = place;
+        this.directory = place;
         this.network = network;
         this.server = server;
     }
@@ -73,7 +73,7 @@ final class SshHost implements AutoCloseable {
         var place = Lab.createTempDirectory();
         Files.createDirectory(place.resolve("top"));
         Files.createDirectory(place.resolve("root"));
-        sh(expandPlaceholders(BEGIN, place, network));
+        sh(expandPlaceholders(SETUP_SCRIPT, place, network));
         var server = new ProcessBuilder(
                         "ip",
                         "netns",
@@ -89,11 +89,11 @@ final class SshHost implements AutoCloseable {
                         "private",
                         "sh",
                         "-c",
-                        expandPlaceholders(INSIDE, place, network))
+                        expandPlaceholders(SERVER_SCRIPT, place, network))
                 .redirectErrorStream(true)
                 .start();
-        var said = server.inputReader();
-        for (var line = said.readLine(); !String.valueOf(line).contains("Not backgrounding"); line = said.readLine()) {
+        var output = server.inputReader();
+        for (var line = output.readLine(); !String.valueOf(line).contains("Not backgrounding"); line = output.readLine()) {
             if (line == null) {
                 throw new IOException("no SSH server");
             }
@@ -114,18 +114,18 @@ final class SshHost implements AutoCloseable {
 
     /// The private key that it accepts.
     String privateKeyPath() {
-        return place.resolve("key").toString();
+        return directory.resolve("key").toString();
     }
 
     /// A file in this host's directory that is removed with it.
     Path file(String name) {
-        return place.resolve(name);
+        return directory.resolve(name);
     }
 
     @Override
     public void close() throws Exception {
         server.destroyForcibly().waitFor();
-        sh("ip netns delete panal-ssh; ip link delete panal-ssh 2>/dev/null; rm -rf --one-file-system " + place);
+        sh("ip netns delete panal-ssh; ip link delete panal-ssh 2>/dev/null; rm -rf --one-file-system " + directory);
     }
 
     private static void sh(String script) throws Exception {

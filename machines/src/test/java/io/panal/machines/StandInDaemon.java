@@ -63,10 +63,10 @@ public final class StandInDaemon {
         }
     }
 
-    private static SSLContext tlsContext(Path authority, Path certificate, Path key) throws Exception {
+    private static SSLContext tlsContext(Path caCertificate, Path certificate, Path key) throws Exception {
         var trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
-        trusted.setCertificateEntry("ca", certificate(authority));
+        trusted.setCertificateEntry("ca", certificate(caCertificate));
         var trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(trusted);
         var keyStore = KeyStore.getInstance("PKCS12");

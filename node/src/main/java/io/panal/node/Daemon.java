@@ -98,14 +98,14 @@ public final class Daemon {
 
     private static final System.Logger LOG = System.getLogger(Daemon.class.getName());
     /// Exit code for failures after which a supervisor should restart the daemon.
-    private static final int BROKEN = 70;
+    private static final int FATAL_EXIT_CODE = 70;
 
     private final ReloadableSettings settings;
     private final DaemonOptions options;
     private final SystemdNotifier systemd = SystemdNotifier.of(System.getenv());
-    private final SystemdNotifier.StartupProgress start = systemd.beginStartup();
-    private final CountDownLatch end = new CountDownLatch(1);
-    private final AtomicReference<Optional<String>> broken = new AtomicReference<>(Optional.empty());
+    private final SystemdNotifier.StartupProgress startup = systemd.beginStartup();
+    private final CountDownLatch stopRequested = new CountDownLatch(1);
+    private final AtomicReference<Optional<String>> fatalFailure = new AtomicReference<>(Optional.empty());
 
     private Daemon(ReloadableSettings settings) {
         this.settings = settings;
@@ -115,8 +115,8 @@ public final class Daemon {
     /// Checks the settings without starting a daemon.
     ///
     /// @throws IOException if a daemon could not start with them, with a message for the user
-    public static void check(Configuration.CommandLine asked) throws IOException {
-        var _ = new ReloadableSettings(asked);
+    public static void check(Configuration.CommandLine commandLine) throws IOException {
+        var _ = new ReloadableSettings(commandLine);
     }
 
     /// Runs until a signal stops the process (TERM, INT), or until something fails that needs a restart. HUP
@@ -126,8 +126,8 @@ public final class Daemon {
     ///
     /// @return the process's exit code
     /// @throws IOException if the daemon cannot start, with a message for the user
-    public static int run(Configuration.CommandLine asked) throws IOException, InterruptedException {
-        ReloadableSettings settings = new ReloadableSettings(asked);
+    public static int run(Configuration.CommandLine commandLine) throws IOException, InterruptedException {
+        ReloadableSettings settings = new ReloadableSettings(commandLine);
         settings.log().apply();
         checkHost();
         settings.configuration().ignoredSettingWarnings().forEach(line -> LOG.log(INFO, line));
@@ -135,10 +135,10 @@ public final class Daemon {
         // Nodes talk to each other directly, even if Java's own properties name a proxy, which gRPC would use.
         ProxySelector.setDefault(ProxySelector.of(null));
         NettyMemory.limitBufferPools();
-        boolean isQuick = OpenSsl.use();
+        boolean usesOpenSsl = OpenSsl.use();
         LOG.log(
                 INFO,
-                () -> isQuick
+                () -> usesOpenSsl
                         ? "encryption uses OpenSSL"
                         : "encryption uses Java's own ciphers: large images are slow without OpenSSL 3");
         try {
@@ -164,8 +164,8 @@ public final class Daemon {
 
     private int run() throws IOException, InterruptedException {
         // A signal that arrives during the start takes effect afterwards, so that nothing is left half created.
-        ProcessSignals.on("TERM", end::countDown);
-        ProcessSignals.on("INT", end::countDown);
+        ProcessSignals.on("TERM", stopRequested::countDown);
+        ProcessSignals.on("INT", stopRequested::countDown);
         LastingThreads.setFatalErrorHandler(this::stopAfterFailure);
         Stopwatch begin = Stopwatch.start();
         DaemonDirectories.createDataRoot(options.directories().data());
@@ -220,36 +220,36 @@ public final class Daemon {
         }
     }
 
-    private int serve(Stopwatch begin) throws IOException, InterruptedException {
+    private int serve(Stopwatch sinceStart) throws IOException, InterruptedException {
         boolean isHostStopping;
         AtomicReference<Optional<SwarmNode>> swarm = new AtomicReference<>(Optional.empty());
         EventFeed events = new EventFeed();
         ContainerEventPublisher watch = new ContainerEventPublisher(events);
-        try (HostRuntime opened = openHostRuntime(swarm, watch);
+        try (HostRuntime runtime = openHostRuntime(swarm, watch);
                 RegistryClient registries = new RegistryClient(
                         "panal/" + VERSION,
                         options.registries().insecure(),
                         options.registries().mirrors(),
                         OutboundSettings.ofProcess())) {
             LocalNetworks networks = LocalNetworks.open(
-                    options.directories().data().resolve("networks"), opened.dataplane(), options.networks());
-            SwarmAttachments attachments = new SwarmAttachments(opened.dataplane(), networks);
+                    options.directories().data().resolve("networks"), runtime.dataplane(), options.networks());
+            SwarmAttachments attachments = new SwarmAttachments(runtime.dataplane(), networks);
             Volumes volumes = new Volumes(
                     options.directories().data().resolve("volumes"),
                     DockerPaths.of(options.directories().data(), Listeners.firstUnixSocket(options.sockets())));
-            var containerNetworks = new ContainerNetworks(opened.dataplane(), networks, attachments);
+            var containerNetworks = new ContainerNetworks(runtime.dataplane(), networks, attachments);
             var containers = ContainerServices.of(
-                    opened.containers(),
+                    runtime.containers(),
                     watch,
                     containerNetworks,
                     volumes,
                     options.directories().data());
             int transferPort = TransferPorts.choose(
                     options.swarm().transferPort(), options.directories().data());
-            SharedImages shared = new SharedImages(opened.containers().images(), transferPort);
-            opened.dataplane().listeners().setPort(NodeListeners.Purpose.TRANSFER, Optional.of(shared.port()));
+            SharedImages shared = new SharedImages(runtime.containers().images(), transferPort);
+            runtime.dataplane().listeners().setPort(NodeListeners.Purpose.TRANSFER, Optional.of(shared.port()));
             LocalImages images = new LocalImages(
-                    opened.containers().images(),
+                    runtime.containers().images(),
                     registries,
                     options.registries().makesImages()
                             ? new DebianSubstitutes(options.directories().data().resolve("made-images"))
@@ -257,7 +257,7 @@ public final class Daemon {
             var taskImages = new TaskImages(images, shared);
             Restic.Setup restic = Restic.Setup.standard(options.directories().run());
             var backups = new VolumeBackups(
-                    opened.containers(), volumes.root().resolve(".backups"), restic, VolumeBackups.SILENCE_LIMIT);
+                    runtime.containers(), volumes.root().resolve(".backups"), restic, VolumeBackups.SILENCE_LIMIT);
             backups.recover();
             var keeping = new VolumeKeeperHost(
                     volumes,
@@ -267,9 +267,9 @@ public final class Daemon {
                     options.directories().run());
             var docker = new DockerHost(options.directories().run(), System.getenv());
             var carrier = new VolumeCarrier(volumes, docker, keeping::requireNoRunningContainer);
-            var usage = new UsageRecorder(opened.containers());
+            var usage = new UsageRecorder(runtime.containers());
             var proxy = new HttpsProxy(
-                    options.directories().run(), options.directories().data(), opened.dataplane());
+                    options.directories().run(), options.directories().data(), runtime.dataplane());
             var health = new NodeHealth(proxy.addresses(), this::stopAfterFailure);
             SwarmNode node = new SwarmNode(new SwarmNode.Host(
                     options.directories().data(),
@@ -278,7 +278,7 @@ public final class Daemon {
                     () -> settings.options().swarm(),
                     (here, agent) -> new TaskExecutor(
                             containers,
-                            opened.dataplane(),
+                            runtime.dataplane(),
                             proxy,
                             taskImages,
                             new VolumeKeeper(
@@ -290,36 +290,36 @@ public final class Daemon {
                             here,
                             agent),
                     new NodeStreams(
-                            opened.containers(),
-                            opened.dataplane(),
+                            runtime.containers(),
+                            runtime.dataplane(),
                             tasksSocket(),
                             new VolumeInquiries(volumes, restic, carrier),
                             usage,
                             proxy),
                     attachments,
                     shared,
-                    opened.dataplane().listeners(),
+                    runtime.dataplane().listeners(),
                     events,
                     health,
                     () -> {
                         shared.onSwarmLeft();
                         proxy.clear();
                         VolumeCopies.thawAll(volumes);
-                        removeSwarm(opened, networks);
+                        removeSwarm(runtime, networks);
                     },
                     this::stopAfterFailure));
             swarm.set(Optional.of(node));
-            health.start(new WatchedHost(options, opened.containers(), opened.dataplane(), proxy), node);
+            health.start(new WatchedHost(options, runtime.containers(), runtime.dataplane(), proxy), node);
             try (usage;
                     health;
                     proxy;
                     SwarmRegistry registry = new SwarmRegistry(
                             shared,
-                            opened.containers(),
+                            runtime.containers(),
                             options.directories().data().resolve("registry"));
                     ImageCollector collector = new ImageCollector(
                             new ImageCollector.Sources(
-                                    opened.containers(),
+                                    runtime.containers(),
                                     shared,
                                     registry,
                                     options.directories().data()),
@@ -327,9 +327,9 @@ public final class Daemon {
                             () -> settings.options().registries().budget());
                     Engine engine = new Engine(
                             new Engine.Parts(
-                                    facts(opened),
+                                    facts(runtime),
                                     node,
-                                    new SwarmLogs(node, opened.containers()),
+                                    new SwarmLogs(node, runtime.containers()),
                                     new SwarmNetworks(node),
                                     new SwarmEngines(node, tasksSocket()),
                                     new SwarmUsages(node, usage),
@@ -349,9 +349,9 @@ public final class Daemon {
                 if (options.sockets().metrics().isPresent()) {
                     var _ = metrics.listenTcp(options.sockets().metrics().get());
                 }
-                LOG.log(INFO, () -> "daemon ready took=" + begin.elapsed());
+                LOG.log(INFO, () -> "daemon ready took=" + sinceStart.elapsed());
                 ProcessSignals.on("HUP", () -> reload(registries, node));
-                start.end();
+                startup.end();
                 systemd.notifyReady();
                 systemd.startWatchdog(() -> Listeners.isResponding(options.sockets()));
                 node.restore();
@@ -359,28 +359,28 @@ public final class Daemon {
                 usage.start();
                 MemoryRelease.start();
                 Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(this::stop));
-                end.await();
+                stopRequested.await();
                 systemd.notifyStopping();
                 isHostStopping = HostShutdown.isUnderWay(options.directories().run());
                 LOG.log(INFO, () -> "daemon stopping host=" + (isHostStopping ? "stopping" : "goes on"));
                 if (isHostStopping) {
                     proxy.addresses().clearForShutdown();
-                    ContainerShutdown.runPreStopHooks(opened.containers(), systemd::extendStopTimeout);
+                    ContainerShutdown.runPreStopHooks(runtime.containers(), systemd::extendStopTimeout);
                     node.announceShutdown();
                 } else {
-                    node.announceRestart(broken.get().isPresent());
+                    node.announceRestart(fatalFailure.get().isPresent());
                 }
             } finally {
                 swarm.set(Optional.empty());
                 node.close();
             }
             if (isHostStopping) {
-                ContainerShutdown.stopAll(opened.containers(), systemd::extendStopTimeout);
+                ContainerShutdown.stopAll(runtime.containers(), systemd::extendStopTimeout);
             }
         } finally {
             stopped.countDown();
         }
-        return broken.get().isPresent() ? BROKEN : 0;
+        return fatalFailure.get().isPresent() ? FATAL_EXIT_CODE : 0;
     }
 
     /// The socket on which this daemon answers managers' requests about its tasks.
@@ -390,7 +390,7 @@ public final class Daemon {
 
     /// Writes the list of DNS servers for containers if it differs from the host's.
     private void writeResolvers() throws IOException {
-        Path host = ContainerDefaults.USUAL.resolvers();
+        Path host = ContainerDefaults.DEFAULT.resolvers();
         if (!options.containers().resolvers().equals(host)) {
             Files.writeString(options.containers().resolvers(), ContainerDefaults.resolvers(options.names(), host));
         }
@@ -422,14 +422,14 @@ public final class Daemon {
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     private void stop() {
-        end.countDown();
+        stopRequested.countDown();
         Interrupts.runOrReturn(stopped::await);
     }
 
     private void stopAfterFailure(String reason) {
-        if (end.getCount() > 0 && broken.compareAndSet(Optional.empty(), Optional.of(reason))) {
+        if (stopRequested.getCount() > 0 && fatalFailure.compareAndSet(Optional.empty(), Optional.of(reason))) {
             LOG.log(System.Logger.Level.ERROR, () -> "daemon cannot continue reason=" + reason);
-            end.countDown();
+            stopRequested.countDown();
             Thread.ofVirtual().name("last-resort").start(this::haltLater);
         }
     }
@@ -437,7 +437,7 @@ public final class Daemon {
     /// An orderly stop may wait for the very thread that has failed.
     private void haltLater() {
         Interrupts.runOrReturn(() -> Thread.sleep(Duration.ofSeconds(15)));
-        Runtime.getRuntime().halt(BROKEN);
+        Runtime.getRuntime().halt(FATAL_EXIT_CODE);
     }
 
     /// The parts for this host alone: containers and networks.
@@ -464,11 +464,11 @@ public final class Daemon {
                     options.networks().pools(),
                     options.mayRoute())));
             Future<String> runc = scope.submit(RuncVersion::read);
-            start.reportWaitingFor("containerd");
+            startup.reportWaitingFor("containerd");
             ContainerdProcess process = ContainerdProcess.start(
                     options.directories().data(), options.directories().run());
             Containerd client = process.connect();
-            start.reportWaitingFor("this host's containers and networks");
+            startup.reportWaitingFor("this host's containers and networks");
             Containers containers = Containers.open(client, containerSettings(), (event, container) -> {
                 swarm.get().ifPresent(node -> node.handleEvent(event));
                 watch.onEvent(event, container);
@@ -481,25 +481,25 @@ public final class Daemon {
 
     /// Removes from this host what belonged to the former swarm, even if the client that asked for it has
     /// disconnected.
-    private static void removeSwarm(HostRuntime opened, LocalNetworks networks) throws IOException {
+    private static void removeSwarm(HostRuntime runtime, LocalNetworks networks) throws IOException {
         boolean _ = SingleUseThread.run(() -> {
             try {
-                TaskExecutor.removeAll(opened.containers());
+                TaskExecutor.removeAll(runtime.containers());
             } finally {
-                opened.dataplane().clear();
+                runtime.dataplane().clear();
                 networks.retainTasks(_ -> false);
             }
             return true;
         });
     }
 
-    private EngineFacts facts(HostRuntime opened) throws IOException {
+    private EngineFacts facts(HostRuntime runtime) throws IOException {
         return new EngineFacts(
                 EngineId.loadOrCreate(options.directories().data()),
                 VERSION,
                 BuildFacts.read(),
-                opened.client().version(),
-                opened.runc(),
+                runtime.client().version(),
+                runtime.runc(),
                 options.directories().data(),
                 this::engineSettings);
     }

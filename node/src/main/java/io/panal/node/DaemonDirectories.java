@@ -14,10 +14,10 @@ import java.util.Set;
 /// The files in them keep the modes that containers need, because containers reach their mounts by other paths.
 /// Observed with dockerd 28: mode 0710, owner root.
 final class DaemonDirectories {
-    private static final String ENTERED_BY_GROUP = "rwx--x---";
-    private static final int STICKY = 01000;
+    private static final String DIRECTORY_PERMISSIONS = "rwx--x---";
+    private static final int STICKY_BIT = 01000;
     /// Restricting one of these would lock all users out of their host.
-    private static final Set<String> SHARED = Set.of("/", "/run", "/var", "/var/lib", "/home", "/etc", "/usr");
+    private static final Set<String> SYSTEM_DIRECTORIES = Set.of("/", "/run", "/var", "/var/lib", "/home", "/etc", "/usr");
 
     private DaemonDirectories() {}
 
@@ -39,13 +39,13 @@ final class DaemonDirectories {
 
     private static void createRestricted(Path path, String option) throws IOException {
         Files.createDirectories(path);
-        boolean isSticky = ((int) Files.getAttribute(path, "unix:mode") & STICKY) != 0;
-        if (isSticky || SHARED.contains(path.toRealPath().toString())) {
+        boolean isSticky = ((int) Files.getAttribute(path, "unix:mode") & STICKY_BIT) != 0;
+        if (isSticky || SYSTEM_DIRECTORIES.contains(path.toRealPath().toString())) {
             throw new IOException(
                     "%s is a shared directory, and the daemon would lock other users out of it: give the daemon a directory of its own, %s %s"
                             .formatted(path, option, path.resolve("panal")));
         }
-        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(ENTERED_BY_GROUP));
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(DIRECTORY_PERMISSIONS));
     }
 
     private static void setGroup(Path path, GroupPrincipal group) throws IOException {

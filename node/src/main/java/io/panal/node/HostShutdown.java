@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 final class HostShutdown {
     private static final System.Logger LOG = System.getLogger(HostShutdown.class.getName());
     private static final Path SYSTEMD = Path.of("/run/systemd/system");
-    private static final long RESPONSE_SECONDS = 2;
+    private static final long SYSTEMCTL_TIMEOUT_SECONDS = 2;
 
     private HostShutdown() {}
 
@@ -20,12 +20,12 @@ final class HostShutdown {
 
     private static boolean isSystemdStopping() {
         try {
-            Process asked = new ProcessBuilder("systemctl", "is-system-running").start();
-            if (!asked.waitFor(RESPONSE_SECONDS, TimeUnit.SECONDS)) {
-                asked.destroyForcibly();
+            Process process = new ProcessBuilder("systemctl", "is-system-running").start();
+            if (!process.waitFor(SYSTEMCTL_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                process.destroyForcibly();
                 return false;
             }
-            return new String(asked.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.US_ASCII)
+            return new String(process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.US_ASCII)
                     .startsWith("stopping");
         } catch (IOException failed) {
             LOG.log(System.Logger.Level.DEBUG, "cannot find out whether the host is shutting down", failed);

@@ -67,14 +67,14 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
     }
 
     /// Opens all sockets that systemd passed, or one by its descriptor, like dockerd.
-    private void listenOnInheritedSockets(String which) throws IOException {
+    private void listenOnInheritedSockets(String selector) throws IOException {
         List<SystemdSockets.InheritedSocket> sockets = SystemdSockets.of(System.getenv()).stream()
-                .filter(socket -> which.isEmpty() || which.equals("*") || which.equals("" + socket.descriptor()))
+                .filter(socket -> selector.isEmpty() || selector.equals("*") || selector.equals("" + socket.descriptor()))
                 .toList();
         if (sockets.isEmpty()) {
             throw new IOException(
                     "no sockets found via socket activation for fd://%s: make sure the service was started by systemd, with a socket unit"
-                            .formatted(which));
+                            .formatted(selector));
         }
         for (SystemdSockets.InheritedSocket socket : sockets) {
             if (!socket.isUnix()) {
@@ -84,10 +84,10 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
         }
     }
 
-    private void listenOnTcp(String where) throws IOException {
-        int colon = where.lastIndexOf(':');
-        String name = where.substring(0, colon).replaceAll("^\\[|]$", "");
-        InetSocketAddress address = new InetSocketAddress(name, Integer.parseInt(where.substring(colon + 1)));
+    private void listenOnTcp(String hostAndPort) throws IOException {
+        int colon = hostAndPort.lastIndexOf(':');
+        String name = hostAndPort.substring(0, colon).replaceAll("^\\[|]$", "");
+        InetSocketAddress address = new InetSocketAddress(name, Integer.parseInt(hostAndPort.substring(colon + 1)));
         if (tls.isPresent()) {
             server.listenTls(address, tls.get());
         } else {

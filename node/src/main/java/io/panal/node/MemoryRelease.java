@@ -12,17 +12,17 @@ import java.time.Duration;
 /// the daemon works. A busy daemon would collect garbage only at the heap's limit: a leader once had 1 GB of garbage
 /// beside 80 MB in use, and the collection took so long that it lost the leadership.
 final class MemoryRelease {
-    private static final Duration PERIOD = Duration.ofSeconds(5);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     /// Allocating more than this between two checks counts as work; heartbeats allocate a tenth of it.
-    private static final long WORK_BYTES = 1 << 20;
+    private static final long BUSY_THRESHOLD_BYTES = 1 << 20;
 
     /// Garbage is collected when the heap exceeds twice the result of the last full collection by this much.
     private static final long GARBAGE_BYTES = 64 << 20;
 
     private boolean wasWorking = true;
-    private long used = usedHeapBytes();
+    private long heapBytesAtLastCheck = usedHeapBytes();
     /// Bytes left by the last full collection.
-    private long leftByCollection = used;
+    private long liveBytes = heapBytesAtLastCheck;
 
     /// Checks repeatedly until the process ends.
     static void start() {
@@ -33,24 +33,24 @@ final class MemoryRelease {
 
     private void run() throws InterruptedException {
         while (true) {
-            Thread.sleep(PERIOD);
+            Thread.sleep(CHECK_INTERVAL);
             long now = usedHeapBytes();
             boolean working = isWorking(now);
             boolean isQuiet = wasWorking && !working;
-            if (isQuiet || now > 2 * leftByCollection + GARBAGE_BYTES) {
+            if (isQuiet || now > 2 * liveBytes + GARBAGE_BYTES) {
                 System.gc();
                 LibcMemory.trim();
-                leftByCollection = usedHeapBytes();
+                liveBytes = usedHeapBytes();
             }
             wasWorking = working;
-            used = usedHeapBytes();
+            heapBytesAtLastCheck = usedHeapBytes();
         }
     }
 
     /// Whether a small collection has left more than there was before; heartbeats alone cause one every few
     /// minutes.
-    private boolean isWorking(long now) {
-        return now - (now < used ? leftByCollection : used) > WORK_BYTES;
+    private boolean isWorking(long heapBytes) {
+        return heapBytes - (heapBytes < heapBytesAtLastCheck ? liveBytes : heapBytesAtLastCheck) > BUSY_THRESHOLD_BYTES;
     }
 
     /// Bytes of the heap in use, including garbage.

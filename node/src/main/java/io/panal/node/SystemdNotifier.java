@@ -46,12 +46,12 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
     /// The start of the daemon, which systemd lets go on as long as the daemon or one of its children works.
     final class StartupProgress {
         private final Thread thread = Thread.ofVirtual().name("start-watch").unstarted(this::extendTimeoutWhileActive);
-        private volatile String awaited = "its directories";
+        private volatile String currentDependency = "its directories";
 
         /// Says what the daemon waits for now, as `systemctl status` shows it.
-        void reportWaitingFor(String what) {
-            awaited = what;
-            send("STATUS=starting: waits for " + what);
+        void reportWaitingFor(String dependency) {
+            currentDependency = dependency;
+            send("STATUS=starting: waits for " + dependency);
         }
 
         private void extendTimeoutWhileActive() {
@@ -62,7 +62,7 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
                     if (!timeout.isOver(activity())) {
                         send("EXTEND_TIMEOUT_USEC=" + STALL_TIMEOUT.toNanos() / 1000);
                     }
-                    LOG.log(Level.INFO, () -> "daemon still starts awaited=\"%s\"".formatted(awaited));
+                    LOG.log(Level.INFO, () -> "daemon still starts awaited=\"%s\"".formatted(currentDependency));
                 }
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
@@ -103,8 +103,8 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
     }
 
     /// Lets the stop take this long, and a minute more, whatever the unit's `TimeoutStopSec` is.
-    void extendStopTimeout(Duration containers) {
-        send("EXTEND_TIMEOUT_USEC=" + containers.plusMinutes(1).toMillis() * 1000);
+    void extendStopTimeout(Duration containerStopTime) {
+        send("EXTEND_TIMEOUT_USEC=" + containerStopTime.plusMinutes(1).toMillis() * 1000);
     }
 
     /// Sends signs of life as long as the daemon works; systemd restarts it when they stop.
@@ -123,17 +123,17 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
         }));
     }
 
-    private void send(String words) {
+    private void send(String message) {
         if (socket.isEmpty()) {
             return;
         }
         try (UnixDatagrams datagrams = UnixDatagrams.open()) {
-            datagrams.send(Path.of(socket.get()), words.getBytes(StandardCharsets.UTF_8));
+            datagrams.send(Path.of(socket.get()), message.getBytes(StandardCharsets.UTF_8));
         } catch (IOException failed) {
             LOG.log(
                     Level.WARNING,
                     () -> "could not notify systemd message=%s reason=%s"
-                            .formatted(words.lines().findFirst().orElse(""), failed.getMessage()));
+                            .formatted(message.lines().findFirst().orElse(""), failed.getMessage()));
         }
     }
 }

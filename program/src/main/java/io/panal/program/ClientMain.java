@@ -7,7 +7,7 @@ import java.util.List;
 public final class ClientMain {
     private ClientMain() {}
 
-    public static void main(String[] words) {
-        System.exit(new Cli(List.of()).run(words));
+    public static void main(String[] args) {
+        System.exit(new Cli(List.of()).run(args));
     }
 }

@@ -11,10 +11,10 @@ import java.io.IOException;
 public final class CommandRehearsal {
     private CommandRehearsal() {}
 
-    /// @param words `machine` to include the commands for machines, TLS and compose files
-    public static void main(String[] words) throws IOException {
+    /// @param args `machine` to include the commands for machines, TLS and compose files
+    public static void main(String[] args) throws IOException {
         CommandWarmUp.run(Main.commands());
-        if (words.length > 0) {
+        if (args.length > 0) {
             MachineRehearsal.run();
             CommandWarmUp.runComposeCommands(Main.commands());
         }

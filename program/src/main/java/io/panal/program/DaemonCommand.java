@@ -127,14 +127,14 @@ final class DaemonCommand implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        Configuration.CommandLine asked = parseOptions(arguments);
+        Configuration.CommandLine options = parseOptions(arguments);
         if (arguments.isOn("validate")) {
-            Daemon.check(asked);
+            Daemon.check(options);
             session.out().println("configuration OK");
             return 0;
         }
         try {
-            return Daemon.run(asked);
+            return Daemon.run(options);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return 1;

@@ -12,21 +12,21 @@ import java.util.stream.Stream;
 /// The daemon is a separate process that records its classes. This program uses it like a client, in a network
 /// namespace without other programs.
 public final class DaemonRehearsal {
-    private static final String LEARNS = "-XX:AOTCacheOutput=";
+    private static final String CACHE_OUTPUT_OPTION = "-XX:AOTCacheOutput=";
     private static final String MANAGER_ADDRESS = "10.254.254.1";
     private static final String WORKER_ADDRESS = "10.254.254.2";
-    private static final String CABLE = "rehearsal";
+    private static final String VETH_NAME = "rehearsal";
     /// Nobody listens on this address, so the image is not found and the task is rejected.
-    private static final String IMAGE = "127.0.0.1:1/none";
+    private static final String UNREACHABLE_IMAGE = "127.0.0.1:1/none";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private DaemonRehearsal() {}
 
-    /// @param words `manager` or `worker`, then the command that runs `panal` and records its classes
-    public static void main(String[] words) throws IOException, InterruptedException {
-        List<String> program = List.of(words).subList(1, words.length);
+    /// @param args `manager` or `worker`, then the command that runs `panal` and records its classes
+    public static void main(String[] args) throws IOException, InterruptedException {
+        List<String> program = List.of(args).subList(1, args.length);
         runOrFail("ip", "link", "set", "lo", "up");
-        if (words[0].equals("manager")) {
+        if (args[0].equals("manager")) {
             rehearseManager(program);
         } else {
             rehearseWorker(program);
@@ -40,7 +40,7 @@ public final class DaemonRehearsal {
             daemon.runCommand("swarm", "init", "--advertise-addr", "127.0.0.1");
             daemon.runCommand("info");
             daemon.runCommand("node", "ls");
-            daemon.runCommand("service", "create", "--detach", "--name", "one", "--publish", "8000:80", IMAGE);
+            daemon.runCommand("service", "create", "--detach", "--name", "one", "--publish", "8000:80", UNREACHABLE_IMAGE);
             daemon.runCommand("service", "ls");
             daemon.runCommand("service", "ps", "one");
             daemon.runCommand("service", "scale", "--detach", "one=2");
@@ -55,7 +55,7 @@ public final class DaemonRehearsal {
     /// A worker gets its orders from a manager, which is another process in another network.
     private static void rehearseWorker(List<String> program) throws IOException, InterruptedException {
         List<String> other = new ArrayList<>(List.of("unshare", "--net", "--"));
-        program.stream().filter(word -> !word.startsWith(LEARNS)).forEach(other::add);
+        program.stream().filter(word -> !word.startsWith(CACHE_OUTPUT_OPTION)).forEach(other::add);
         try (var manager = RehearsedDaemon.start(other);
                 var worker = RehearsedDaemon.start(program)) {
             manager.awaitStart();
@@ -76,7 +76,7 @@ public final class DaemonRehearsal {
                     "8000:80",
                     "--constraint",
                     "node.role==worker",
-                    IMAGE);
+                    UNREACHABLE_IMAGE);
             boolean _ = RehearsedDaemon.pollUntil(
                     TIMEOUT, () -> manager.runCommand("service", "ps", "one").contains("Rejected"));
             manager.runCommand("service", "rm", "one");
@@ -88,23 +88,23 @@ public final class DaemonRehearsal {
     }
 
     /// Creates two network namespaces connected by a veth pair.
-    private static void connect(String process) throws IOException, InterruptedException {
-        runOrFail("ip", "link", "add", CABLE, "type", "veth", "peer", "name", CABLE, "netns", process);
-        runOrFail("ip", "address", "add", WORKER_ADDRESS + "/24", "dev", CABLE);
-        runOrFail("ip", "link", "set", CABLE, "up");
-        for (List<String> there : List.of(
+    private static void connect(String managerPid) throws IOException, InterruptedException {
+        runOrFail("ip", "link", "add", VETH_NAME, "type", "veth", "peer", "name", VETH_NAME, "netns", managerPid);
+        runOrFail("ip", "address", "add", WORKER_ADDRESS + "/24", "dev", VETH_NAME);
+        runOrFail("ip", "link", "set", VETH_NAME, "up");
+        for (List<String> ipArguments : List.of(
                 List.of("link", "set", "lo", "up"),
-                List.of("address", "add", MANAGER_ADDRESS + "/24", "dev", CABLE),
-                List.of("link", "set", CABLE, "up"))) {
-            runOrFail(Stream.concat(Stream.of("nsenter", "--target", process, "--net", "ip"), there.stream())
+                List.of("address", "add", MANAGER_ADDRESS + "/24", "dev", VETH_NAME),
+                List.of("link", "set", VETH_NAME, "up"))) {
+            runOrFail(Stream.concat(Stream.of("nsenter", "--target", managerPid, "--net", "ip"), ipArguments.stream())
                     .toArray(String[]::new));
         }
     }
 
-    private static void runOrFail(String... words) throws IOException, InterruptedException {
-        int exit = new ProcessBuilder(words).inheritIO().start().waitFor();
+    private static void runOrFail(String... command) throws IOException, InterruptedException {
+        int exit = new ProcessBuilder(command).inheritIO().start().waitFor();
         if (exit != 0) {
-            throw new IOException("%s: exit code %d".formatted(String.join(" ", words), exit));
+            throw new IOException("%s: exit code %d".formatted(String.join(" ", command), exit));
         }
     }
 }

@@ -11,9 +11,9 @@ import java.util.List;
 public final class Main {
     private Main() {}
 
-    public static void main(String[] words) {
-        int exitCode = new Cli(commands()).run(words);
-        if (words.length > 0 && words[0].equals("daemon")) {
+    public static void main(String[] args) {
+        int exitCode = new Cli(commands()).run(args);
+        if (args.length > 0 && args[0].equals("daemon")) {
             System.exit(exitCode);
         }
         // The command has finished. An orderly exit would first initialise logging.

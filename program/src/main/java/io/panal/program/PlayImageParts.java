@@ -11,25 +11,25 @@ import java.util.function.Consumer;
 /// Builds the parts of the playground's image that come from Debian's packages, for `setup/image.sh`.
 public final class PlayImageParts {
     /// What the lab and the lessons pull.
-    private static final List<String> OFFLINE = List.of("busybox", "debian", "nginx", "postgres", "registry");
+    private static final List<String> BUNDLED_IMAGES = List.of("busybox", "debian", "nginx", "postgres", "registry");
 
     private PlayImageParts() {}
 
-    /// @param words a file, the cache's directory, and the system's packages. The file gets the directory of each
+    /// @param args a file, the cache's directory, and the system's packages. The file gets the directory of each
     ///     image as a line, the system's first
-    public static void main(String[] words) {
+    public static void main(String[] args) {
         Consumer<String> progress = step -> System.err.println("panal image: " + step);
         try {
-            Path cache = Path.of(words[1]);
-            List<String> packages = List.of(words).subList(2, words.length);
-            List<Path> made = new ArrayList<>();
-            made.add(DebianImages.system(packages, cache, progress).directory());
-            for (String name : OFFLINE) {
-                made.add(DebianImages.find("library/" + name, "latest", cache, progress)
+            Path cache = Path.of(args[1]);
+            List<String> packages = List.of(args).subList(2, args.length);
+            List<Path> directories = new ArrayList<>();
+            directories.add(DebianImages.system(packages, cache, progress).directory());
+            for (String name : BUNDLED_IMAGES) {
+                directories.add(DebianImages.find("library/" + name, "latest", cache, progress)
                         .orElseThrow()
                         .directory());
             }
-            Files.write(Path.of(words[0]), made.stream().map(Path::toString).toList());
+            Files.write(Path.of(args[0]), directories.stream().map(Path::toString).toList());
         } catch (IOException failed) {
             progress.accept(String.valueOf(failed.getMessage()));
             System.exit(1);

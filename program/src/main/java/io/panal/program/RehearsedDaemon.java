@@ -25,15 +25,15 @@ import java.util.function.BooleanSupplier;
 final class RehearsedDaemon implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     /// The daemon writes its class cache when it ends.
-    private static final Duration END_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    private final Path place;
+    private final Path directory;
     private final Process process;
     private boolean isStopping;
 
-    private RehearsedDaemon(Path place, Process process) {
-        this.place = place;
+    private RehearsedDaemon(Path directory, Process process) {
+        this.directory = directory;
         this.process = process;
     }
 
@@ -41,7 +41,7 @@ final class RehearsedDaemon implements AutoCloseable {
     ///
     /// @param program the command that runs `panal`
     static RehearsedDaemon start(List<String> program) throws IOException {
-        Path place = Files.createTempDirectory("panal-rehearsal");
+        Path directory = Files.createTempDirectory("panal-rehearsal");
         List<String> line = new ArrayList<>(program);
         line.addAll(List.of(
                 "daemon",
@@ -49,21 +49,21 @@ final class RehearsedDaemon implements AutoCloseable {
                 "--config-file",
                 "/dev/null",
                 "--data-root",
-                place.resolve("data").toString(),
+                directory.resolve("data").toString(),
                 "--exec-root",
-                place.resolve("run").toString(),
+                directory.resolve("run").toString(),
                 "--host",
-                "unix://" + socket(place)));
+                "unix://" + socket(directory)));
         Process process = new ProcessBuilder(line).inheritIO().start();
-        return new RehearsedDaemon(place, process);
+        return new RehearsedDaemon(directory, process);
     }
 
     void awaitStart() {
-        boolean _ = pollUntil(START_TIMEOUT, () -> Files.exists(socket(place)) || !process.isAlive());
+        boolean _ = pollUntil(START_TIMEOUT, () -> Files.exists(socket(directory)) || !process.isAlive());
     }
 
-    private static Path socket(Path place) {
-        return place.resolve("run").resolve("docker.sock");
+    private static Path socket(Path directory) {
+        return directory.resolve("run").resolve("docker.sock");
     }
 
     /// Begins its end, in which it writes its cache. [#close] waits for that.
@@ -85,7 +85,7 @@ final class RehearsedDaemon implements AutoCloseable {
         int _ = new Cli(List.of())
                 .run(
                         List.of(words),
-                        Map.of("DOCKER_HOST", "unix://" + socket(place)),
+                        Map.of("DOCKER_HOST", "unix://" + socket(directory)),
                         new Session.Streams(InputStream.nullInputStream(), print, print, false));
         return bytes.toString(StandardCharsets.UTF_8);
     }
@@ -108,14 +108,14 @@ final class RehearsedDaemon implements AutoCloseable {
     public void close() throws IOException {
         stop();
         try {
-            if (!process.waitFor(END_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly().waitFor();
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        killContainerd(place.resolve("run").resolve("containerd").resolve("containerd.pid"));
-        FileTrees.delete(place);
+        killContainerd(directory.resolve("run").resolve("containerd").resolve("containerd.pid"));
+        FileTrees.delete(directory);
     }
 
     private static void killContainerd(Path pidFile) throws IOException {

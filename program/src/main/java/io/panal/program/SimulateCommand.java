@@ -17,7 +17,7 @@ final class SimulateCommand implements Subcommand.Action {
             --steps int   Number of events in each swarm before the faults end (default 25)
             """;
     private static final Pattern SEEDS = Pattern.compile("(?:([0-9]{1,15})-)?([0-9]{1,15})");
-    private static final int MOST_STEPS = 100_000;
+    private static final int STEPS_MAX = 100_000;
 
     private SimulateCommand() {}
 
@@ -34,7 +34,7 @@ final class SimulateCommand implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure {
-        int steps = (int) parsePositiveFlag(arguments, "steps", "25", MOST_STEPS);
+        int steps = (int) parsePositiveFlag(arguments, "steps", "25", STEPS_MAX);
         if (arguments.has("seed")) {
             return new Simulation(session, steps, arguments.isOn("roles"))
                     .printHistory(parsePositiveFlag(arguments, "seed", "", Long.MAX_VALUE));
@@ -52,11 +52,11 @@ final class SimulateCommand implements Subcommand.Action {
         return new Simulation(session, steps, arguments.isOn("roles")).run(first, last);
     }
 
-    private static long parsePositiveFlag(Arguments arguments, String flag, String otherwise, long most) throws CommandFailure {
-        String text = arguments.text(flag, otherwise);
+    private static long parsePositiveFlag(Arguments arguments, String flag, String defaultValue, long max) throws CommandFailure {
+        String text = arguments.text(flag, defaultValue);
         long number = Long.parseLong(text);
-        if (number < 1 || number > most) {
-            throw arguments.invalid(flag, text, "it must be from 1 to " + most);
+        if (number < 1 || number > max) {
+            throw arguments.invalid(flag, text, "it must be from 1 to " + max);
         }
         return number;
     }

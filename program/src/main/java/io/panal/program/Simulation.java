@@ -11,16 +11,16 @@ import java.util.stream.LongStream;
 
 /// Simulates swarms on all processors, each with the faults of its seed.
 final class Simulation {
-    private static final int SHOWN_EACH = 10;
+    private static final int SEEDS_PER_PROGRESS_UPDATE = 10;
 
     private final Session session;
     private final int steps;
-    private final boolean isOfRoles;
-    private final LongAdder done = new LongAdder();
-    private final LongAdder broken = new LongAdder();
+    private final boolean changesRoles;
+    private final LongAdder finishedCount = new LongAdder();
+    private final LongAdder violationCount = new LongAdder();
 
-    Simulation(Session session, int steps, boolean isOfRoles) {
-        this.isOfRoles = isOfRoles;
+    Simulation(Session session, int steps, boolean changesRoles) {
+        this.changesRoles = changesRoles;
         this.session = session;
         this.steps = steps;
     }
@@ -35,16 +35,16 @@ final class Simulation {
             printProgress(last - first + 1);
         });
         printSummary(begin);
-        return broken.sum() == 0 ? 0 : 1;
+        return violationCount.sum() == 0 ? 0 : 1;
     }
 
     private void printSummary(Duration begin) {
         clearLine();
-        String verdict = broken.sum() == 0 ? "no rule was broken" : broken.sum() + " broke a rule";
+        String verdict = violationCount.sum() == 0 ? "no rule was broken" : violationCount.sum() + " broke a rule";
         session.out()
                 .printf(
                         "%d swarms in %d s: %s%n",
-                        done.sum(), session.monotonicTime().minus(begin).toSeconds(), verdict);
+                        finishedCount.sum(), session.monotonicTime().minus(begin).toSeconds(), verdict);
         session.out().flush();
     }
 
@@ -65,7 +65,7 @@ final class Simulation {
         try {
             simulate(seed);
         } catch (InvariantViolation violation) {
-            broken.increment();
+            violationCount.increment();
             clearLine();
             session.out()
                     .printf(
@@ -77,14 +77,14 @@ final class Simulation {
                                     .orElse(""),
                             seed,
                             steps,
-                            isOfRoles ? " --roles" : "");
+                            changesRoles ? " --roles" : "");
         }
-        done.increment();
+        finishedCount.increment();
     }
 
-    private synchronized void printProgress(long all) {
-        if (session.isTerminal() && (done.sum() % SHOWN_EACH == 0)) {
-            session.out().printf("\r%d of %d swarms", done.sum(), all);
+    private synchronized void printProgress(long total) {
+        if (session.isTerminal() && (finishedCount.sum() % SEEDS_PER_PROGRESS_UPDATE == 0)) {
+            session.out().printf("\r%d of %d swarms", finishedCount.sum(), total);
             session.out().flush();
         }
     }
@@ -96,6 +96,6 @@ final class Simulation {
     }
 
     private List<String> simulate(long seed) {
-        return isOfRoles ? RoleChaos.run(seed, steps) : Chaos.runWithRaft(seed, steps);
+        return changesRoles ? RoleChaos.run(seed, steps) : Chaos.runWithRaft(seed, steps);
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// `./test` runs tests by `setup/clean-run`. Here a shell takes their place, and makes what a machine consists of.
 class CleanRunTest {
-    private static final String TESTS = """
+    private static final String FAKE_TESTS_SCRIPT = """
             set -e
             storage=$(mktemp -d /var/tmp/panal-it-${PANAL_TEST_RUN}XXXX)
             echo $storage
@@ -42,7 +42,7 @@ class CleanRunTest {
     /// @param files what the run has made, as far as paths show it
     private record Run(Process process, String hex, String keeper, List<Path> files) {
         static Run start(String hex) throws IOException {
-            Process process = new ProcessBuilder("setsid", "../setup/clean-run", "sh", "-c", TESTS, "sh", hex)
+            Process process = new ProcessBuilder("setsid", "../setup/clean-run", "sh", "-c", FAKE_TESTS_SCRIPT, "sh", hex)
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
             Path storage = Path.of(process.inputReader().readLine());

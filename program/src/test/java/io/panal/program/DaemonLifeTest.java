@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Starts and controls the daemon as systemd and administrators do.
 class DaemonLifeTest {
     /// Records the services' notifications, one on each line.
-    private static final String SYSTEMD = """
+    private static final String FAKE_SYSTEMD = """
             import socket, sys
             s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
             s.bind(sys.argv[1])
@@ -42,11 +42,11 @@ class DaemonLifeTest {
             """;
 
     @TempDir
-    private Path place;
+    private Path testDirectory;
 
     private String readNotifications() {
         try {
-            return Files.readString(place.resolve("told"));
+            return Files.readString(testDirectory.resolve("told"));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -61,7 +61,7 @@ class DaemonLifeTest {
     /// With this personality, uname(2) reports Linux 2.6.
     @Test
     void theDaemonRejectsAKernelThatIsTooOld() throws Exception {
-        try (var daemon = new DaemonProcess(place, Map.of(), List.of("setarch", "--uname-2.6"), List.of())) {
+        try (var daemon = new DaemonProcess(testDirectory, Map.of(), List.of("setarch", "--uname-2.6"), List.of())) {
             assertThat(daemon.awaitExitCode()).contains(1);
             assertThat(daemon.readLog()).contains("is too old: Panal needs 5.10 or later");
         }
@@ -70,7 +70,7 @@ class DaemonLifeTest {
     @Test
     void theDaemonWarnsOfAKernelOlderThanTheTestedVersions() throws Exception {
         var environment = Map.of("JAVA_TOOL_OPTIONS", "-Dos.version=5.15.0-91-generic");
-        try (var daemon = new DaemonProcess(place, environment, List.of(), List.of())) {
+        try (var daemon = new DaemonProcess(testDirectory, environment, List.of(), List.of())) {
             String warning = "Linux 5.15.0-91-generic is older than 6.1";
 
             assertThat(DaemonProcess.awaitCondition(() -> daemon.docker("info").contains(warning)))
@@ -81,15 +81,15 @@ class DaemonLifeTest {
 
     @Test
     void systemdIsNotifiedOfEachStepAndSighupReloadsTheConfiguration() throws Exception {
-        String socket = place.resolve("notify").toString();
+        String socket = testDirectory.resolve("notify").toString();
         Path file =
-                Files.writeString(place.resolve("daemon.json"), "{\"labels\": [\"zone=a\"], \"live-restore\": true}");
-        Process systemd = new ProcessBuilder("python3", "-c", SYSTEMD, socket)
-                .redirectOutput(place.resolve("told").toFile())
+                Files.writeString(testDirectory.resolve("daemon.json"), "{\"labels\": [\"zone=a\"], \"live-restore\": true}");
+        Process systemd = new ProcessBuilder("python3", "-c", FAKE_SYSTEMD, socket)
+                .redirectOutput(testDirectory.resolve("told").toFile())
                 .start();
         assertThat(DaemonProcess.awaitCondition(() -> Files.exists(Path.of(socket)))).isTrue();
         try (var daemon = new DaemonProcess(
-                place,
+                testDirectory,
                 Map.of("NOTIFY_SOCKET", socket, "WATCHDOG_USEC", "3000000"),
                 List.of(),
                 List.of("--config-file", file.toString()))) {
@@ -111,7 +111,7 @@ class DaemonLifeTest {
             assertThat(daemon.send("POST", "/containers/create?name=slow", SLOW_TO_STOP))
                     .startsWith("HTTP/1.1 201");
             assertThat(daemon.send("POST", "/containers/slow/start", "")).startsWith("HTTP/1.1 204");
-            Files.createFile(place.resolve("run/host-stopping"));
+            Files.createFile(testDirectory.resolve("run/host-stopping"));
             daemon.signal("TERM");
             awaitNotification("STOPPING=1\n.*EXTEND_TIMEOUT_USEC=300000000\n");
             assertThat(daemon.awaitExitCode()).contains(0);
@@ -134,19 +134,19 @@ class DaemonLifeTest {
 
     @Test
     void aSlowStartContinuesWhileMakingProgressAndReportsItsStatus() throws Exception {
-        String socket = place.resolve("notify").toString();
-        Path programs = Files.createDirectory(place.resolve("bin"));
+        String socket = testDirectory.resolve("notify").toString();
+        Path programs = Files.createDirectory(testDirectory.resolve("bin"));
         assertThat(Files.writeString(programs.resolve("containerd"), SLOW_CONTAINERD)
                         .toFile()
                         .setExecutable(true))
                 .isTrue();
-        Process systemd = new ProcessBuilder("python3", "-c", SYSTEMD, socket)
-                .redirectOutput(place.resolve("told").toFile())
+        Process systemd = new ProcessBuilder("python3", "-c", FAKE_SYSTEMD, socket)
+                .redirectOutput(testDirectory.resolve("told").toFile())
                 .start();
         assertThat(DaemonProcess.awaitCondition(() -> Files.exists(Path.of(socket)))).isTrue();
         Map<String, String> environment =
                 Map.of("NOTIFY_SOCKET", socket, "PATH", programs + ":" + System.getenv("PATH"));
-        try (var daemon = new DaemonProcess(place, environment, List.of(), List.of())) {
+        try (var daemon = new DaemonProcess(testDirectory, environment, List.of(), List.of())) {
             awaitNotification("STATUS=starting: waits for containerd\n.*EXTEND_TIMEOUT_USEC=180000000\n.*READY=1");
             assertThat(daemon.readLog()).contains("waiting for containerd to respond");
         } finally {
@@ -156,13 +156,13 @@ class DaemonLifeTest {
 
     @Test
     void aSystemdActivatedSocketIsServedAndNotDeleted() throws Exception {
-        Path given = place.resolve("given.sock");
+        Path activatedSocket = testDirectory.resolve("given.sock");
         try (var daemon = new DaemonProcess(
-                place,
+                testDirectory,
                 Map.of(),
-                List.of("python3", "-c", SOCKET_UNIT, given.toString()),
+                List.of("python3", "-c", SOCKET_UNIT, activatedSocket.toString()),
                 List.of("-H", "fd://", "--log-format", "json"))) {
-            assertThat(DaemonProcess.awaitCondition(() -> daemon.runCli(given, "version", "--format", "{{.Server.Os}}")
+            assertThat(DaemonProcess.awaitCondition(() -> daemon.runCli(activatedSocket, "version", "--format", "{{.Server.Os}}")
                             .equals("linux\n")))
                     .isTrue();
             assertThat(daemon.socket()).doesNotExist();
@@ -170,14 +170,14 @@ class DaemonLifeTest {
 
             daemon.signal("INT");
             assertThat(daemon.awaitExitCode()).contains(0);
-            assertThat(given).exists();
+            assertThat(activatedSocket).exists();
         }
     }
 
     /// The expected names are those of dockerd 28.5 on a swarm's manager.
     @Test
     void aManagersMetricsMatchTheReferencePage() throws Exception {
-        try (var daemon = new DaemonProcess(place, Map.of(), List.of(), List.of("--metrics-addr", "127.0.0.1:9323"))) {
+        try (var daemon = new DaemonProcess(testDirectory, Map.of(), List.of(), List.of("--metrics-addr", "127.0.0.1:9323"))) {
             assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
             assertThat(daemon.runCli(daemon.socket(), "swarm", "init", "--advertise-addr", "127.0.0.1"))
                     .contains("is now a manager");
@@ -187,17 +187,17 @@ class DaemonLifeTest {
                             () -> daemon.get("/metrics").contains("\nswarm_manager_nodes{state=\"ready\"} 1\n")))
                     .isTrue();
             String metrics = daemon.get("/metrics");
-            List<String> told = metrics.lines()
+            List<String> exportedNames = metrics.lines()
                     .filter(line -> line.startsWith("# TYPE "))
                     .map(line -> line.split(" ")[2])
                     .sorted()
                     .toList();
-            List<String> page = Files.readAllLines(Path.of("../docs/reference/metrics.md")).stream()
+            List<String> documentedNames = Files.readAllLines(Path.of("../docs/reference/metrics.md")).stream()
                     .filter(line -> line.matches("\\| `[a-z_]+` \\|.*"))
                     .map(line -> line.split("`")[1])
                     .toList();
 
-            assertThat(told).isEqualTo(page);
+            assertThat(exportedNames).isEqualTo(documentedNames);
             assertThat(metrics)
                     .contains(
                             "\nswarm_manager_leader 1\n",
@@ -220,9 +220,9 @@ class DaemonLifeTest {
     @Test
     void aManagerDoesNotWaitForASilentNameServer() throws Exception {
         Path settings = Files.writeString(
-                place.resolve("resolv.conf"), "nameserver 127.0.0.1\noptions timeout:30 attempts:5\n");
+                testDirectory.resolve("resolv.conf"), "nameserver 127.0.0.1\noptions timeout:30 attempts:5\n");
         List<String> before = List.of("unshare", "--uts", "python3", "-c", SILENT_NAME_SERVER, settings.toString());
-        try (var daemon = new DaemonProcess(place, Map.of(), before, List.of())) {
+        try (var daemon = new DaemonProcess(testDirectory, Map.of(), before, List.of())) {
             assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
 
             assertThat(daemon.runCli(daemon.socket(), "swarm", "init", "--advertise-addr", "127.0.0.1"))
@@ -235,7 +235,7 @@ class DaemonLifeTest {
     }
 
     /// Prints the settings as a container sees them.
-    private static final String SEEN = """
+    private static final String PRINT_CONTAINER_SETTINGS = """
             mkdir -p "$2/root/bin" && cp "$(command -v busybox)" "$2/root/bin/busybox"
             tar -C "$2/root" -c . | docker import - box >/dev/null
             docker run --rm box /bin/busybox sh -c '
@@ -253,7 +253,7 @@ class DaemonLifeTest {
 
     @Test
     void daemonJsonSettingsApplyToContainers() throws Exception {
-        Path file = Files.writeString(place.resolve("daemon.json"), """
+        Path file = Files.writeString(testDirectory.resolve("daemon.json"), """
                 {
                   "default-ulimits": {"nofile": {"Name": "nofile", "Soft": 1234, "Hard": 2345}},
                   "default-shm-size": "32M",
@@ -265,9 +265,9 @@ class DaemonLifeTest {
                   "log-opts": {"max-size": "10m"}
                 }
                 """);
-        try (var daemon = new DaemonProcess(place, Map.of(), List.of(), List.of("--config-file", file.toString()))) {
+        try (var daemon = new DaemonProcess(testDirectory, Map.of(), List.of(), List.of("--config-file", file.toString()))) {
             assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
-            ProcessBuilder client = new ProcessBuilder("sh", "-ec", SEEN, "sh", "", place.toString());
+            ProcessBuilder client = new ProcessBuilder("sh", "-ec", PRINT_CONTAINER_SETTINGS, "sh", "", testDirectory.toString());
             client.environment().put("DOCKER_HOST", "unix://" + daemon.socket());
             Process seen = client.redirectErrorStream(true).start();
 
@@ -287,9 +287,9 @@ class DaemonLifeTest {
     /// Follows docs/reference/nodes.md.
     @Test
     void aSwarmIsRestoredFromAManagersBackup() throws Exception {
-        Path first = Files.createDirectory(place.resolve("first"));
-        Path second = Files.createDirectory(place.resolve("second"));
-        Path content = Files.writeString(place.resolve("content"), "kept");
+        Path first = Files.createDirectory(testDirectory.resolve("first"));
+        Path second = Files.createDirectory(testDirectory.resolve("second"));
+        Path content = Files.writeString(testDirectory.resolve("content"), "kept");
         try (var daemon = new DaemonProcess(first, Map.of(), List.of(), List.of())) {
             assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
             daemon.runCli(daemon.socket(), "swarm", "init", "--advertise-addr", "127.0.0.1");

@@ -31,11 +31,11 @@ public final class DaemonProcess implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /// The shell is replaced by the daemon, so that signals reach it, even those that the tests' caller ignores.
-    private static final String IN_NETWORK = "ip link set lo up; exec env --default-signal=HUP,INT,TERM \"$@\"";
+    private static final String LAUNCH_SCRIPT = "ip link set lo up; exec env --default-signal=HUP,INT,TERM \"$@\"";
 
     /// Removes the control group of each bundle in `$0`, in either version, once its processes have ended.
     /// `setup/clean-run` finds only those of living processes, such as a paused container's.
-    private static final String REMOVE_GROUPS = """
+    private static final String REMOVE_CGROUPS = """
             for bundle in "$0"/io.containerd.runtime.v2.task/*/*; do
                 for group in /sys/fs/cgroup/{.,*}/panal/"${bundle##*/}"; do
                     while [ -d "$group" ] && ! rmdir "$group" && ((SECONDS < 10)); do sleep 0.05; done
@@ -43,26 +43,26 @@ public final class DaemonProcess implements AutoCloseable {
             done 2>/dev/null
             """;
 
-    private final Path place;
+    private final Path directory;
     private final Process process;
 
     /// The exec-root as the daemon names it; a test may have mounted `place/run` elsewhere.
     private final String execRoot;
 
-    /// @param before words before the daemon's command
+    /// @param commandPrefix words before the daemon's command
     /// @param options of the daemon
-    public DaemonProcess(Path place, Map<String, String> environment, List<String> before, List<String> options)
+    public DaemonProcess(Path directory, Map<String, String> environment, List<String> commandPrefix, List<String> options)
             throws IOException {
-        this.place = place;
-        List<String> line = new ArrayList<>(List.of("unshare", "--net", "--mount", "--", "sh", "-c", IN_NETWORK, "sh"));
-        line.addAll(before);
+        this.directory = directory;
+        List<String> line = new ArrayList<>(List.of("unshare", "--net", "--mount", "--", "sh", "-c", LAUNCH_SCRIPT, "sh"));
+        line.addAll(commandPrefix);
         line.addAll(List.of(
                 Distribution.launcher().toString(),
                 "daemon",
                 "--data-root",
-                place.resolve("data").toString(),
+                directory.resolve("data").toString(),
                 "--exec-root",
-                place.resolve("run").toString()));
+                directory.resolve("run").toString()));
         if (!options.contains("--config-file")) {
             line.addAll(List.of("--config-file", "/dev/null"));
         }
@@ -70,7 +70,7 @@ public final class DaemonProcess implements AutoCloseable {
         execRoot = line.get(line.lastIndexOf("--exec-root") + 1);
         ProcessBuilder builder = new ProcessBuilder(line)
                 .redirectErrorStream(true)
-                .redirectOutput(place.resolve("log").toFile());
+                .redirectOutput(directory.resolve("log").toFile());
         builder.environment().putAll(environment);
         process = builder.start();
     }
@@ -80,7 +80,7 @@ public final class DaemonProcess implements AutoCloseable {
     }
 
     Path log() {
-        return place.resolve("log");
+        return directory.resolve("log");
     }
 
     String readLog() throws IOException {
@@ -88,7 +88,7 @@ public final class DaemonProcess implements AutoCloseable {
     }
 
     Path socket() {
-        return place.resolve("run").resolve("docker.sock");
+        return directory.resolve("run").resolve("docker.sock");
     }
 
     /// The output of a docker command on this daemon.
@@ -169,14 +169,14 @@ public final class DaemonProcess implements AutoCloseable {
     /// As [#close], and also kills the containers that still run, with their shims and control groups.
     public void closeWithContainers() throws IOException {
         close();
-        String socket = place.resolve("run/containerd").toString();
+        String socket = directory.resolve("run/containerd").toString();
         for (ProcessHandle shim : ProcessHandle.allProcesses()
                 .filter(other -> other.info().commandLine().orElse("").contains(socket))
                 .toList()) {
             shim.descendants().forEach(ProcessHandle::destroyForcibly);
             boolean _ = shim.destroyForcibly();
         }
-        Process removal = new ProcessBuilder("bash", "-c", REMOVE_GROUPS, socket).start();
+        Process removal = new ProcessBuilder("bash", "-c", REMOVE_CGROUPS, socket).start();
         Interrupts.runOrReturn(removal::waitFor);
     }
 
@@ -184,7 +184,7 @@ public final class DaemonProcess implements AutoCloseable {
     @Override
     public void close() throws IOException {
         kill(process.toHandle());
-        Path pid = place.resolve("run/containerd/containerd.pid");
+        Path pid = directory.resolve("run/containerd/containerd.pid");
         if (Files.exists(pid)) {
             String containerd = execRoot + "/containerd";
             ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))

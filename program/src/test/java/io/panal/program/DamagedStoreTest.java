@@ -21,22 +21,22 @@ class DamagedStoreTest {
     private static final String RUN = "docker run --rm --network none plain /bin/busybox echo again";
 
     @TempDir
-    private Path place;
+    private Path testDirectory;
 
     private String run(String script) throws Exception {
-        var client = new ProcessBuilder("sh", "-ec", script).directory(place.toFile());
-        client.environment().put("DOCKER_HOST", "unix://" + place.resolve("run/docker.sock"));
+        var client = new ProcessBuilder("sh", "-ec", script).directory(testDirectory.toFile());
+        client.environment().put("DOCKER_HOST", "unix://" + testDirectory.resolve("run/docker.sock"));
         Process process = client.redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor())
-                .as(said + Files.readString(place.resolve("log")))
+                .as(output + Files.readString(testDirectory.resolve("log")))
                 .isZero();
-        return said.strip();
+        return output.strip();
     }
 
     private DaemonProcess startDaemon() throws Exception {
-        Files.deleteIfExists(place.resolve("run/docker.sock"));
-        return new DaemonProcess(place, Map.of(), List.of(), List.of());
+        Files.deleteIfExists(testDirectory.resolve("run/docker.sock"));
+        return new DaemonProcess(testDirectory, Map.of(), List.of(), List.of());
     }
 
     private DaemonProcess startAndAwaitDaemon() throws Exception {
@@ -84,13 +84,13 @@ class DamagedStoreTest {
     @Test
     void aDamagedDatabaseIsNamedAndItsRepairKeepsVolumesAndLogs() throws Exception {
         prepare();
-        Path database = place.resolve("data/containerd/io.containerd.metadata.v1.bolt/meta.db");
+        Path database = testDirectory.resolve("data/containerd/io.containerd.metadata.v1.bolt/meta.db");
         run("for at in 16 4112; do printf XXXX | dd of=%s bs=1 seek=$at conv=notrunc; done".formatted(database));
 
         try (var refused = startDaemon()) {
             assertThat(refused.awaitExitCode()).contains(1);
             assertThat(refused.readLog()).contains(database + ": invalid database", "move the whole directory");
-            Files.move(place.resolve("data/containerd"), place.resolve("moved"));
+            Files.move(testDirectory.resolve("data/containerd"), testDirectory.resolve("moved"));
 
             try (var repaired = startAndAwaitDaemon()) {
                 assertThat(run("docker volume ls -q")).isEqualTo("kept");

@@ -16,10 +16,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The daemon starts whatever its directory `swarm` contains, and says how to repair it.
 class DamagedSwarmTest {
     @TempDir
-    private Path place;
+    private Path testDirectory;
 
     private DaemonProcess startDaemon() throws IOException {
-        return new DaemonProcess(place, Map.of(), List.of(), List.of());
+        return new DaemonProcess(testDirectory, Map.of(), List.of(), List.of());
     }
 
     private static String runCli(DaemonProcess daemon, String... words) {
@@ -44,9 +44,9 @@ class DamagedSwarmTest {
     @ParameterizedTest
     @ValueSource(strings = {"log_inprogress_0", "seat", "swarm-node.key"})
     void theOnlyManagerNamesItsDamagedFile(String name) throws Exception {
-        PreviousReleaseTest.unpack("0.2.0", place);
+        PreviousReleaseTest.unpack("0.2.0", testDirectory);
         Path file;
-        try (Stream<Path> all = Files.walk(place)) {
+        try (Stream<Path> all = Files.walk(testDirectory)) {
             file = all.filter(path -> path.endsWith(name)).findFirst().orElseThrow();
         }
         byte[] bytes = Files.readAllBytes(file);
@@ -62,7 +62,7 @@ class DamagedSwarmTest {
 
     @Test
     void dockersSwarmFilesArePreserved() throws Exception {
-        Path swarm = place.resolve("data/swarm");
+        Path swarm = testDirectory.resolve("data/swarm");
         List<String> files = List.of("docker-state.json", "certificates/swarm-node.key", "raft/wal-v3-encrypted/0.wal");
         for (String name : files) {
             Files.createDirectories(swarm.resolve(name).getParent());
@@ -74,7 +74,7 @@ class DamagedSwarmTest {
         }
 
         for (String name : files) {
-            assertThat(place.resolve("data/swarm-of-docker").resolve(name)).hasContent(name);
+            assertThat(testDirectory.resolve("data/swarm-of-docker").resolve(name)).hasContent(name);
         }
     }
 }

@@ -25,15 +25,15 @@ class ForeignLabelsTest {
             """;
 
     @TempDir
-    private Path place;
+    private Path testDirectory;
 
     private String run(DaemonProcess daemon, String script) throws Exception {
-        var client = new ProcessBuilder("sh", "-ec", script).directory(place.toFile());
+        var client = new ProcessBuilder("sh", "-ec", script).directory(testDirectory.toFile());
         client.environment().put("DOCKER_HOST", "unix://" + daemon.socket());
         Process process = client.redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said + daemon.readLog()).isZero();
-        return said;
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output + daemon.readLog()).isZero();
+        return output;
     }
 
     private static String runningTasks(DaemonProcess daemon) {
@@ -42,7 +42,7 @@ class ForeignLabelsTest {
 
     @Test
     void aRestartedDaemonDoesNotTrustLabelsAsOwnershipRecords() throws Exception {
-        try (var first = new DaemonProcess(place, Map.of(), List.of(), List.of())) {
+        try (var first = new DaemonProcess(testDirectory, Map.of(), List.of(), List.of())) {
             assertThat(DaemonProcess.awaitCondition(() -> Files.exists(first.socket()))).isTrue();
             run(first, CREATE);
             assertThat(DaemonProcess.awaitCondition(() -> !runningTasks(first).isEmpty()))
@@ -51,7 +51,7 @@ class ForeignLabelsTest {
             first.signal("TERM");
             assertThat(first.awaitExitCode()).contains(0);
 
-            try (var next = new DaemonProcess(place, Map.of(), List.of(), List.of())) {
+            try (var next = new DaemonProcess(testDirectory, Map.of(), List.of(), List.of())) {
                 assertThat(DaemonProcess.awaitCondition(() -> Files.exists(next.socket())))
                         .isTrue();
                 // A new task runs only after the agent has dealt with what it found.
@@ -60,7 +60,7 @@ class ForeignLabelsTest {
                         docker service create --name later --mode replicated-job --network host plain /bin/busybox true
                         """);
 
-                assertThat(place.resolve("victim/marker")).exists();
+                assertThat(testDirectory.resolve("victim/marker")).exists();
                 assertThat(runningTasks(next)).isEqualTo(task);
                 assertThat(run(next, "docker ps -a --filter is-task=false --format '{{.Names}}'")
                                 .lines())

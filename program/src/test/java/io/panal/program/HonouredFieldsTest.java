@@ -33,7 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// the container or its host can see. The cases are in `honoured.txt`.
 class HonouredFieldsTest {
     private static final String ON_HOST = "host: ";
-    private static final String BETWEEN = "-- next --";
+    private static final String OUTPUT_SEPARATOR = "-- next --";
     private static final String IN_CONTAINER = "group() { (cd /sys/fs/cgroup; cat $* 2>/dev/null); }\n";
     private static final String FUNCTIONS = """
             show() { docker inspect --type container --format "{{$1}}" $C; }
@@ -52,11 +52,11 @@ class HonouredFieldsTest {
             """;
 
     @TempDir
-    private static Path place;
+    private static Path testDirectory;
 
     private static DaemonProcess daemon;
-    private static final Map<Row, String> SEEN = new HashMap<>();
-    private static final Map<Row, String> SEEN_WITHOUT = new HashMap<>();
+    private static final Map<Row, String> OUTPUTS = new HashMap<>();
+    private static final Map<Row, String> BASELINE_OUTPUTS = new HashMap<>();
 
     /// @param request the container's name, followed by `+WORD` for an update
     /// @param lack finds in the output that the kernel cannot do it
@@ -101,16 +101,16 @@ class HonouredFieldsTest {
     @BeforeAll
     static void runAll() throws Exception {
         daemon = new DaemonProcess(
-                place,
+                testDirectory,
                 Map.of(),
                 // As on a host with systemd.
                 List.of("sh", "-c", "mount --make-rshared / && exec \"$@\"", "sh"),
-                List.of("--cdi-spec-dir", place + "/cdi", "--add-runtime", "other=" + place + "/other-runtime"));
+                List.of("--cdi-spec-dir", testDirectory + "/cdi", "--add-runtime", "other=" + testDirectory + "/other-runtime"));
         assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
         String disk = runOnHost("", "set -e\n" + resource("honoured-host.sh")).strip();
         assertThat(disk).matches("/dev/\\S+");
         createAndStart("plain", "{\"Image\":\"usual\",\"HostConfig\":{\"CgroupnsMode\":\"host\"}}");
-        SEEN_WITHOUT.putAll(runInContainer("plain", rows()));
+        BASELINE_OUTPUTS.putAll(runInContainer("plain", rows()));
         var requests =
                 rows().stream().collect(Collectors.groupingBy(Row::request, LinkedHashMap::new, Collectors.toList()));
         for (List<Row> rows : requests.values()) {
@@ -125,16 +125,16 @@ class HonouredFieldsTest {
             request.put("Image", "usual");
         }
         rows.forEach(row -> mergeJson(request, row.json()));
-        String body = request.toString().replace("$PLACE", place.toString()).replace("$DISK", disk);
+        String body = request.toString().replace("$PLACE", testDirectory.toString()).replace("$DISK", disk);
         String responses = first.isUpdate()
                 ? daemon.send("POST", "/containers/%s/update".formatted(first.container()), body)
                 : createAndStart(first.container(), body);
-        Map<Row, String> said = runInContainer(first.container(), rows);
+        Map<Row, String> containerOutputs = runInContainer(first.container(), rows);
         for (Row row : rows) {
             String output = row.isInside()
-                    ? said.get(row)
+                    ? containerOutputs.get(row)
                     : runOnHost(row.container(), row.command().substring(ON_HOST.length()));
-            SEEN.put(row, output + "\n" + responses);
+            OUTPUTS.put(row, output + "\n" + responses);
         }
     }
 
@@ -158,22 +158,22 @@ class HonouredFieldsTest {
     /// Runs the commands that belong inside a container, all in one process.
     private static Map<Row, String> runInContainer(String container, List<Row> all) throws IOException {
         List<Row> rows = all.stream().filter(Row::isInside).toList();
-        Map<Row, String> said = new HashMap<>();
+        Map<Row, String> outputByRow = new HashMap<>();
         if (!rows.isEmpty()) {
-            String commands = rows.stream().map(Row::command).collect(Collectors.joining("\necho " + BETWEEN + "\n"));
-            Files.writeString(place.resolve("commands"), "exec 2>&1\n" + IN_CONTAINER + commands);
+            String commands = rows.stream().map(Row::command).collect(Collectors.joining("\necho " + OUTPUT_SEPARATOR + "\n"));
+            Files.writeString(testDirectory.resolve("commands"), "exec 2>&1\n" + IN_CONTAINER + commands);
             String[] outputs = runOnHost(container, "docker exec $C sh -c \"$(cat commands)\"")
-                    .split(BETWEEN + "\n", -1);
+                    .split(OUTPUT_SEPARATOR + "\n", -1);
             for (int i = 0; i < rows.size(); i++) {
-                said.put(rows.get(i), outputs[Math.min(i, outputs.length - 1)]);
+                outputByRow.put(rows.get(i), outputs[Math.min(i, outputs.length - 1)]);
             }
         }
-        return said;
+        return outputByRow;
     }
 
     private static String runOnHost(String container, String script) throws IOException {
         List<String> line = new ArrayList<>(daemon.hostNamespacesPrefix());
-        line.addAll(List.of("timeout", "60", "sh", "-c", "cd %s\n%s%s".formatted(place, FUNCTIONS, script)));
+        line.addAll(List.of("timeout", "60", "sh", "-c", "cd %s\n%s%s".formatted(testDirectory, FUNCTIONS, script)));
         var builder = new ProcessBuilder(line).redirectErrorStream(true);
         builder.environment().putAll(Map.of("DOCKER_HOST", "unix://" + daemon.socket(), "C", container));
         builder.environment().remove("http_proxy");
@@ -198,14 +198,14 @@ class HonouredFieldsTest {
         assumeFalse(
                 row.lack()
                         .filter(lack ->
-                                Pattern.compile(lack).matcher(SEEN.get(row)).find())
+                                Pattern.compile(lack).matcher(OUTPUTS.get(row)).find())
                         .isPresent(),
                 "this kernel ignores " + row.part().replaceAll("`HostConfig`:\\{|`(:.*)?", ""));
         assumeFalse(row.part().contains("CpusetCpus") && hasOneCore(), "this host has only one core");
 
-        assertThat(SEEN.get(row)).containsPattern(effect);
+        assertThat(OUTPUTS.get(row)).containsPattern(effect);
         if (row.isInside()) {
-            assertThat(SEEN_WITHOUT.get(row)).as("without the field").doesNotContainPattern(effect);
+            assertThat(BASELINE_OUTPUTS.get(row)).as("without the field").doesNotContainPattern(effect);
         }
     }
 
@@ -252,7 +252,7 @@ class HonouredFieldsTest {
 
     @Test
     void portsOfARangeAreChosenAtTheStart() throws IOException {
-        String said = runOnHost("", """
+        String output = runOnHost("", """
                 for C in r1 r2 r3 r4; do docker create --name $C -p 6005-6007:80 usual >/dev/null; done
                 for C in r2 r3 r4; do docker start $C >/dev/null & done; wait
                 for C in r2 r3 r4; do port 80; done | sort | xargs
@@ -261,7 +261,7 @@ class HonouredFieldsTest {
                 C=r1; [ $(port 80) = $held ] && show 'json .HostConfig.PortBindings'
                 """);
 
-        assertThat(said.lines())
+        assertThat(output.lines())
                 .containsExactly(
                         "6005 6006 6007",
                         "all ports are allocated",
@@ -272,7 +272,7 @@ class HonouredFieldsTest {
 
     @Test
     void aLinkIsANameThatSurvivesRenamesAndCanBeRemoved() throws IOException {
-        String said = runOnHost("app", """
+        String output = runOnHost("app", """
                 { docker run -d --name db usual; docker create --name web --link db:store usual; } >/dev/null
                 docker rename db base; docker rename web app; docker start app
                 show .HostConfig.Links; docker ps --no-trunc --filter name=base --format '{{.Names}}'
@@ -280,17 +280,17 @@ class HonouredFieldsTest {
                 docker rm --link app/store; docker exec app grep -c store /etc/hosts
                 """);
 
-        assertThat(said.lines())
+        assertThat(output.lines())
                 .containsExactly("app", "[/base:/app/store]", "base,app/store", "/base", "1", "app/store", "0");
     }
 
     @Test
     void mountPropagationThatTheHostDoesNotSupportFailsTheStart() throws IOException {
-        String said = runOnHost("", """
+        String output = runOnHost("", """
                 mkdir alone; mount -t tmpfs none alone; mount --make-private alone
                 docker create --name alone -v $PWD/alone:/alone:rshared usual >/dev/null && docker start alone
                 """);
 
-        assertThat(said).contains("alone but it is not a shared mount", "failed to start");
+        assertThat(output).contains("alone but it is not a shared mount", "failed to start");
     }
 }

@@ -36,7 +36,7 @@ class JdkDownloadTest {
             """;
 
     @TempDir
-    private Path place;
+    private Path testDirectory;
 
     private final AtomicInteger downloads = new AtomicInteger();
     private HttpServer server;
@@ -44,7 +44,7 @@ class JdkDownloadTest {
 
     @BeforeEach
     void serve() throws Exception {
-        Process packing = new ProcessBuilder("sh", "-ec", FILES, place.toString()).start();
+        Process packing = new ProcessBuilder("sh", "-ec", FILES, testDirectory.toString()).start();
         byte[] archive = packing.getInputStream().readAllBytes();
         checksum = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(archive));
         server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
@@ -69,10 +69,10 @@ class JdkDownloadTest {
         List<Process> both = List.of(start("/whole", checksum), start("/whole", checksum));
 
         assertThat(List.of(readOutput(both.getFirst()), readOutput(both.getLast())))
-                .allMatch(said -> said.endsWith("uses /usr/lib/jvm/temurin-25\n"))
-                .anyMatch(said -> said.contains("fetching a JDK 25") && said.contains("SHA-256 is right"));
+                .allMatch(output -> output.endsWith("uses /usr/lib/jvm/temurin-25\n"))
+                .anyMatch(output -> output.contains("fetching a JDK 25") && output.contains("SHA-256 is right"));
         assertThat(downloads).hasValue(1);
-        assertThat(place.resolve("jvm").toFile().list()).containsExactly("temurin-25");
+        assertThat(testDirectory.resolve("jvm").toFile().list()).containsExactly("temurin-25");
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -83,15 +83,15 @@ class JdkDownloadTest {
 
         assertThat(readOutput(process)).contains(reason, "Paste these lines");
         assertThat(process.waitFor()).isOne();
-        assertThat(place.resolve("jvm")).isEmptyDirectory();
+        assertThat(testDirectory.resolve("jvm")).isEmptyDirectory();
     }
 
     private Process start(String path, String sha256) throws IOException {
-        var builder = new ProcessBuilder("unshare", "--mount", "sh", "-euc", WITHOUT_JDK, place.toString());
+        var builder = new ProcessBuilder("unshare", "--mount", "sh", "-euc", WITHOUT_JDK, testDirectory.toString());
         Map<String, String> environment = builder.environment();
         environment.clear();
-        environment.put("HOME", place.toString());
-        environment.put("PATH", place.resolve("bin") + ":/usr/bin:/bin");
+        environment.put("HOME", testDirectory.toString());
+        environment.put("PATH", testDirectory.resolve("bin") + ":/usr/bin:/bin");
         environment.put(
                 "PANAL_JDK_URL", "http://127.0.0.1:" + server.getAddress().getPort() + path);
         environment.put("PANAL_JDK_SHA256", sha256);

@@ -41,7 +41,7 @@ class LabelTableTest {
     /// A compose file or a command, in which LABEL stands for one label.
     private record LabelTemplate(LabelPlace place, String text) {}
 
-    private static final List<LabelTemplate> WAYS = List.of(
+    private static final List<LabelTemplate> TEMPLATES = List.of(
             new LabelTemplate(LabelPlace.SERVICE, "services: {a: {image: busybox, deploy: {replicas: 0, labels: [LABEL]}}}"),
             new LabelTemplate(LabelPlace.SERVICE, "service update -d --no-resolve-image --label-add LABEL kept"),
             new LabelTemplate(LabelPlace.OTHER, "services: {a: {%s, labels: [LABEL]}}".formatted(SERVICE)),
@@ -100,7 +100,7 @@ class LabelTableTest {
     Stream<DynamicTest> eachMistakeIsRefusedAndNamesTheRightLabel() {
         return Settings.ALL.stream()
                 .map(setting -> dynamicTest(setting.key(), () -> {
-                    for (LabelTemplate way : WAYS) {
+                    for (LabelTemplate way : TEMPLATES) {
                         for (String client : way.text().startsWith("docker ") ? List.of("docker") : CLIENTS) {
                             assertMistakesRejected(setting, way, client);
                         }
@@ -143,7 +143,7 @@ class LabelTableTest {
     @ParameterizedTest
     @FieldSource("CLIENTS")
     void theTypoBackupsIsRefused(String client) throws Exception {
-        setLabel(client, WAYS.get(3), "io.panal.backups.to", "offsite").assertRefused("did you mean io.panal.backup.to?");
+        setLabel(client, TEMPLATES.get(3), "io.panal.backups.to", "offsite").assertRefused("did you mean io.panal.backup.to?");
     }
 
     @ParameterizedTest

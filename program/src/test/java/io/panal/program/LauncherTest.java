@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// How the launcher stores builds, tested with a fake Java, a fake Maven and jars that differ only in their content.
 class LauncherTest {
     /// The fake Java creates no class caches. As a daemon it is a shell that waits for the end of its input.
-    private static final String WAITING_JAVA = """
+    private static final String FAKE_JAVA = """
             #!/bin/sh
             case "$*" in *AOTCacheOutput* | *ArchiveClassesAtExit*) exit 1 ;; esac
             echo "runs $*"
@@ -27,7 +27,7 @@ class LauncherTest {
             """;
 
     /// The fake Maven copies the only source into the jar. Like Debian's, it ends with a colour code.
-    private static final String MAVEN = """
+    private static final String FAKE_MAVEN = """
             #!/bin/sh
             trap 'printf "\\033[0m"' EXIT
             echo "$*" >>target/maven-calls
@@ -38,7 +38,7 @@ class LauncherTest {
             """;
 
     @TempDir
-    private Path place;
+    private Path testDirectory;
 
     private final List<Process> started = new ArrayList<>();
     private String heap = "";
@@ -52,12 +52,12 @@ class LauncherTest {
         for (String script : List.of("setup/host.sh", "setup/compile.sh", "setup/caches.sh", "setup/build.sh")) {
             Files.copy(Path.of("..", script), sourceTree().resolve(script));
         }
-        Path maven = Files.createDirectory(place.resolve("bin")).resolve("mvn");
-        assertThat(Files.writeString(maven, MAVEN).toFile().setExecutable(true)).isTrue();
-        Path java = Files.createDirectories(place.resolve("jdk").resolve("bin")).resolve("java");
-        Files.writeString(java, WAITING_JAVA);
+        Path maven = Files.createDirectory(testDirectory.resolve("bin")).resolve("mvn");
+        assertThat(Files.writeString(maven, FAKE_MAVEN).toFile().setExecutable(true)).isTrue();
+        Path java = Files.createDirectories(testDirectory.resolve("jdk").resolve("bin")).resolve("java");
+        Files.writeString(java, FAKE_JAVA);
         assertThat(java.toFile().setExecutable(true)).isTrue();
-        Files.writeString(place.resolve("jdk").resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
+        Files.writeString(testDirectory.resolve("jdk").resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
     }
 
     @AfterEach
@@ -225,7 +225,7 @@ class LauncherTest {
 
     /// Contains a blank, because users' paths may.
     private Path sourceTree() {
-        return place.resolve("a tree");
+        return testDirectory.resolve("a tree");
     }
 
     private Path target() {
@@ -239,8 +239,8 @@ class LauncherTest {
     private Path build(String content) throws IOException, InterruptedException {
         Files.writeString(source(), content);
         Process build = launch("build");
-        String said = new String(build.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(build.waitFor()).as(said).isZero();
+        String stderr = new String(build.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(build.waitFor()).as(stderr).isZero();
         try (Stream<Path> drafts = Files.list(target())) {
             assertThat(drafts.map(path -> path.getFileName().toString())).doesNotContain("panal.new");
         }
@@ -261,8 +261,8 @@ class LauncherTest {
         List<String> line = new ArrayList<>(List.of(sourceTree().resolve(name).toString()));
         line.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(line);
-        builder.environment().put("JAVA_HOME", place.resolve("jdk").toString());
-        builder.environment().put("PATH", place.resolve("bin") + ":" + System.getenv("PATH"));
+        builder.environment().put("JAVA_HOME", testDirectory.resolve("jdk").toString());
+        builder.environment().put("PATH", testDirectory.resolve("bin") + ":" + System.getenv("PATH"));
         builder.environment().put("PANAL_DAEMON_HEAP", heap);
         Process process = builder.start();
         started.add(process);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A daemon with a small heap starts after one that has left many containers, large labels and damaged files.
 class ManyContainersTest {
-    private static final int MANY = 2000;
+    private static final int CONTAINER_COUNT = 2000;
     private static final Map<String, String> SMALL_HEAP = Map.of("JAVA_TOOL_OPTIONS", "-Xmx160m");
     private static final String PREPARE = """
             mkdir -p root/bin && cp "$(command -v busybox)" root/bin/busybox
@@ -53,9 +53,9 @@ class ManyContainersTest {
         var client = new ProcessBuilder("sh", "-ec", script).directory(place.toFile());
         client.environment().put("DOCKER_HOST", "unix://" + daemon.socket());
         Process process = client.redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said + daemon.readLog()).isZero();
-        return said.strip();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output + daemon.readLog()).isZero();
+        return output.strip();
     }
 
     private static String create(DaemonProcess daemon) throws IOException {
@@ -79,7 +79,7 @@ class ManyContainersTest {
         Path containers = place.resolve("data/containers");
         String stopped = Files.readString(place.resolve("stopped.id")).strip();
         try (var all = Files.list(containers)) {
-            for (Path state : all.map(each -> each.resolve("state.json")).toList()) {
+            for (Path state : all.map(container -> container.resolve("state.json")).toList()) {
                 if (!Files.exists(state)) {
                     Files.copy(containers.resolve(stopped).resolve("state.json"), state);
                 }
@@ -93,7 +93,7 @@ class ManyContainersTest {
             run(first, PREPARE + LABEL);
             try (var clients = Executors.newFixedThreadPool(8)) {
                 Callable<String> create = () -> create(first);
-                for (Future<String> response : clients.invokeAll(Collections.nCopies(MANY, create))) {
+                for (Future<String> response : clients.invokeAll(Collections.nCopies(CONTAINER_COUNT, create))) {
                     assertThat(response.get()).startsWith("HTTP/1.1 201 ");
                 }
             }
@@ -105,7 +105,7 @@ class ManyContainersTest {
             Files.writeString(place.resolve("data/volumes/damaged/about.json"), "{\"dam");
 
             try (var next = startAndAwaitDaemon()) {
-                assertThat(run(next, "docker ps -aq | wc -l")).isEqualTo(String.valueOf(MANY + 5));
+                assertThat(run(next, "docker ps -aq | wc -l")).isEqualTo(String.valueOf(CONTAINER_COUNT + 5));
                 assertThat(run(next, "docker images --format '{{.Repository}}' | sort"))
                         .isEqualTo("large\nplain");
                 assertThat(run(next, "docker volume ls -q")).isEqualTo("kept");
@@ -119,7 +119,7 @@ class ManyContainersTest {
                 run(
                         next,
                         "docker rm -f always; docker start -a large1; docker container prune -f --filter label=large");
-                assertThat(run(next, "docker ps -aq | wc -l")).isEqualTo(String.valueOf(MANY + 1));
+                assertThat(run(next, "docker ps -aq | wc -l")).isEqualTo(String.valueOf(CONTAINER_COUNT + 1));
             }
         }
     }

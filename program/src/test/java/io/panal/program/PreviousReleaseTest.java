@@ -24,10 +24,10 @@ class PreviousReleaseTest {
     private static final Path RESOURCES = Path.of("src", "test", "resources");
 
     /// The manager's network begins with both ends of a cable, and the worker takes one.
-    private static final String MANAGER = "ip link add cable type veth peer name end && ip link set cable up"
+    private static final String MANAGER_NETWORK_SETUP = "ip link add cable type veth peer name end && ip link set cable up"
             + " && ip address add 10.254.254.1/24 dev cable";
 
-    private static final String WORKER =
+    private static final String WORKER_NETWORK_SETUP =
             "%s ip link set end netns $$ && ip link set end up && ip address add 10.254.254.2/24 dev end";
 
     @TempDir
@@ -61,9 +61,9 @@ class PreviousReleaseTest {
     @ParameterizedTest(name = "of {0}")
     @MethodSource("releases")
     void aSwarmOfAPreviousReleaseIsRestoredUnchanged(String release) throws Exception {
-        try (var manager = start(release, "manager", MANAGER)) {
+        try (var manager = start(release, "manager", MANAGER_NETWORK_SETUP)) {
             await(manager, () -> runCli(manager, "service ls"), "web");
-            try (var worker = start(release, "worker", WORKER.formatted(String.join(" ", manager.networkNamespacePrefix())))) {
+            try (var worker = start(release, "worker", WORKER_NETWORK_SETUP.formatted(String.join(" ", manager.networkNamespacePrefix())))) {
                 try {
                     assertObjects(manager);
                     assertContainers(worker);

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ValueSource(strings = {"runc", "crun"})
 class RecordedResponsesTest {
     /// The files with the most commands for their time.
-    private static final String USUAL = "list,inspect,exec,events,logs,copy,system,images,life";
+    private static final String DEFAULT_FILES = "list,inspect,exec,events,logs,copy,system,images,life";
 
     private static final Path BENCH = Path.of("..", "bench").toAbsolutePath();
     private static final Path CLIENT = Path.of("target", "docker-buildx").toAbsolutePath();
@@ -56,7 +56,7 @@ class RecordedResponsesTest {
     }
 
     static List<String> files() throws IOException {
-        String expected = System.getProperty("panal.compare", USUAL);
+        String expected = System.getProperty("panal.compare", DEFAULT_FILES);
         if (!expected.equals("all")) {
             return List.of(expected.split(","));
         }
@@ -82,8 +82,8 @@ class RecordedResponsesTest {
         var builder = new ProcessBuilder(words).redirectErrorStream(true);
         builder.environment().put("DOCKER_CONFIG", CLIENT.resolve("config").toString());
         Process process = builder.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
-        return said;
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
     }
 }

@@ -54,7 +54,7 @@ class RunAndServiceTest {
             """;
 
     /// Options of `docker run` | those of a service, if they differ | the error of both.
-    private static final String REFUSED = """
+    private static final String INVALID_OPTIONS = """
             --memory 5m | --limit-memory 5m | Minimum memory limit allowed is 6MB
             --cpus 4096 | --limit-cpu 4096 | range of CPUs is from 0.01
             --stop-signal NOSUCH | | invalid signal
@@ -123,9 +123,9 @@ class RunAndServiceTest {
         client.environment().put("hex", "ab".repeat(32));
         try {
             Process process = client.redirectErrorStream(true).start();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(process.onExit().join().exitValue()).as(script + said).isZero();
-            return said.replaceAll("[ \t]+", " ").strip();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(process.onExit().join().exitValue()).as(script + output).isZero();
+            return output.replaceAll("[ \t]+", " ").strip();
         } catch (IOException failed) {
             throw new AssertionError(failed);
         }
@@ -148,7 +148,7 @@ class RunAndServiceTest {
     }
 
     static Stream<List<String>> invalidOptions() {
-        return rows(REFUSED);
+        return rows(INVALID_OPTIONS);
     }
 
     private static String asService(List<String> row) {

@@ -52,8 +52,8 @@ final class StoredForms {
             """;
 
     private final SortedSet<String> lines = new TreeSet<>();
-    private final Set<Class<?>> above = new HashSet<>();
-    private final Map<Type, Type> variables = new HashMap<>();
+    private final Set<Class<?>> enclosingTypes = new HashSet<>();
+    private final Map<Type, Type> typeBindings = new HashMap<>();
 
     private StoredForms() {}
 
@@ -71,7 +71,7 @@ final class StoredForms {
     }
 
     private void add(String path, Type declared) {
-        Type type = variables.getOrDefault(declared, declared);
+        Type type = typeBindings.getOrDefault(declared, declared);
         Class<?> raw = (Class<?>) (type instanceof ParameterizedType generic ? generic.getRawType() : type);
         Type[] arguments = type instanceof ParameterizedType generic ? generic.getActualTypeArguments() : new Type[0];
         if (raw == Optional.class) {
@@ -85,14 +85,14 @@ final class StoredForms {
             add(path + "{}", arguments[1]);
         } else if (raw.isEnum()) {
             Arrays.stream(raw.getEnumConstants()).forEach(value -> lines.add(path + " = " + Codec.JSON.tree(value)));
-        } else if ((raw.isRecord() || (raw.isSealed() && raw.isInterface())) && above.add(raw)) {
+        } else if ((raw.isRecord() || (raw.isSealed() && raw.isInterface())) && enclosingTypes.add(raw)) {
             for (int i = 0; i < arguments.length; i++) {
-                variables.put(raw.getTypeParameters()[i], variables.getOrDefault(arguments[i], arguments[i]));
+                typeBindings.put(raw.getTypeParameters()[i], typeBindings.getOrDefault(arguments[i], arguments[i]));
             }
             addParts(path, raw);
-            above.remove(raw);
+            enclosingTypes.remove(raw);
         } else {
-            lines.add(path + " " + (above.contains(raw) ? "as above" : raw.getSimpleName()));
+            lines.add(path + " " + (enclosingTypes.contains(raw) ? "as above" : raw.getSimpleName()));
         }
     }
 

@@ -88,11 +88,11 @@ class SuitesTest {
             true  | -Dsample=flaky  | 0 | FLAKE, passed only at its second try: QuickTest#works.*1 passed, 0 failed
             true  | -Dsample=broken | 1 | a second time.*FAILED: QuickTest#works.*0 passed, 1 failed
             """)
-    void theExitStatusAndTheSummaryReportTheOutcome(String ci, String word, int status, String said) throws Exception {
+    void theExitStatusAndTheSummaryReportTheOutcome(String ci, String argument, int status, String expectedOutput) throws Exception {
         Files.deleteIfExists(tree.resolve("sample/tried"));
 
-        assertThat(shell("PANAL_TEST_PACE=1 CI=%s python3 setup/suites.py '%s'".formatted(ci, word), status))
-                .containsPattern("(?s)" + said);
+        assertThat(shell("PANAL_TEST_PACE=1 CI=%s python3 setup/suites.py '%s'".formatted(ci, argument), status))
+                .containsPattern("(?s)" + expectedOutput);
     }
 
     /// Either slow suite needs 12.3 minutes with its margin, and both together 14.1.
@@ -110,9 +110,9 @@ class SuitesTest {
             1  | --plan slow         | about 1. minutes on this host.*root absent-command:slow-package$
             10 | --plan slow         | about 1.. minutes on this host
             """)
-    void theHostsSpeedDeterminesTheEstimateAndWhichSuitesFit(int pace, String words, String said) throws Exception {
+    void theHostsSpeedDeterminesTheEstimateAndWhichSuitesFit(int pace, String words, String expectedOutput) throws Exception {
         assertThat(shell("PANAL_TEST_PACE=%d python3 setup/suites.py %s".formatted(pace, words), 0))
-                .containsPattern("(?s)" + said);
+                .containsPattern("(?s)" + expectedOutput);
     }
 
     @Test
@@ -160,8 +160,8 @@ class SuitesTest {
                 new ProcessBuilder("sh", "-ec", line).directory(tree.toFile()).redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Process run = builder.start();
-        String said = run.inputReader().readAllAsString();
-        assertThat(run.waitFor()).as(said).isEqualTo(status);
-        return said;
+        String output = run.inputReader().readAllAsString();
+        assertThat(run.waitFor()).as(output).isEqualTo(status);
+        return output;
     }
 }

@@ -88,9 +88,9 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
         words.addAll(List.of("-H", "Expect:", "--unix-socket", daemon.socket().toString()));
         words.addAll(options);
         words.add("http://localhost" + version + path);
-        String said = run(words);
-        int end = said.length() - 3;
-        return new Response(Integer.parseInt(said.substring(end)), said.substring(0, end));
+        String output = run(words);
+        int end = output.length() - 3;
+        return new Response(Integer.parseInt(output.substring(end)), output.substring(0, end));
     }
 
     private Path writeBodyFile(String text) {
@@ -115,9 +115,9 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
         builder.environment().put("DOCKER_BUILDKIT", "0");
         try {
             Process process = builder.start();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(process.onExit().join().exitValue()).as(words + said).isZero();
-            return said;
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(process.onExit().join().exitValue()).as(words + output).isZero();
+            return output;
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

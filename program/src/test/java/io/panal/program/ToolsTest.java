@@ -25,14 +25,14 @@ import tools.jackson.databind.node.ObjectNode;
 /// The requests have the fields, the spelling and the order that these tools give them: CapRover and Dokploy of August
 /// 2026 with dockerode 4, and Portainer of October 2024. A web server stands in for each of their images.
 class ToolsTest {
-    private static final String STAND_IN = "127.0.0.1:5077/stand-in:1";
+    private static final String STUB_IMAGE = "127.0.0.1:5077/stand-in:1";
 
     private static final String IMAGE = """
             mkdir -p root/bin root/www && echo stand-in >root/www/index.html
             cp "$(command -v busybox)" root/bin/ && for name in sh httpd wget cat ls test; do ln -s busybox root/bin/$name; done
             tar -C root -c . | docker import -c 'CMD ["httpd", "-f", "-h", "/www"]' -c 'STOPSIGNAL KILL' - %s
             printf 'version: 0.1\\nstorage: {inmemory: {}}\\nhttp: {addr: "127.0.0.1:5077"}\\n' >registry.yml
-            """.formatted(STAND_IN);
+            """.formatted(STUB_IMAGE);
 
     @TempDir
     private static Path place;
@@ -54,7 +54,7 @@ class ToolsTest {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
         await(() -> fetchPage("5077/v2/"), "{}");
-        host.shell("docker push %1$s; docker rmi %1$s".formatted(STAND_IN));
+        host.shell("docker push %1$s; docker rmi %1$s".formatted(STUB_IMAGE));
     }
 
     @AfterEach
@@ -99,7 +99,7 @@ class ToolsTest {
         host.shell("""
                 mkdir -p app; printf 'FROM %s\\nARG WORD\\nRUN echo $WORD >/www/index.html\\n' >app/Dockerfile
                 tar -C app -cf app.tar .
-                """.formatted(STAND_IN));
+                """.formatted(STUB_IMAGE));
     }
 
     /// dockerode takes a service's options for its login too.
@@ -117,7 +117,7 @@ class ToolsTest {
                    'Placement': {'Constraints': ['node.id == %s']},
                    'LogDriver': {'Name': 'json-file', 'Options': {'max-size': '512m'}}},
                  'EndpointSpec': {'Ports': [%s]}}
-                """.formatted(name, STAND_IN, node, ports));
+                """.formatted(name, STUB_IMAGE, node, ports));
     }
 
     /// CapRover sends back what it has inspected, with a label that replaces the task and an empty login.
@@ -258,14 +258,14 @@ class ToolsTest {
                                      'Mounts': [{'Type': 'volume', 'Source': 'dokploy-postgres', 'Target': '/data'}]},
                    'Networks': [{'Target': 'dokploy-network'}], 'Placement': {'Constraints': ['node.role==manager']}},
                  'Mode': {'Replicated': {'Replicas': 1}}}
-                """.formatted(STAND_IN)));
+                """.formatted(STUB_IMAGE)));
         tool.postAsQueryAndBody("/containers/create", jsonObject("""
                 {'name': 'dokploy-traefik', 'Image': '%s',
                  'NetworkingConfig': {'EndpointsConfig': {'dokploy-network': {}}},
                  'ExposedPorts': {'80/tcp': {}, '443/udp': {}},
                  'HostConfig': {'RestartPolicy': {'Name': 'always'}, 'Binds': ['%s:/var/run/docker.sock'],
                                 'PortBindings': {'80/tcp': [{'HostPort': '80'}], '443/udp': [{'HostPort': '443'}]}}}
-                """.formatted(STAND_IN, daemon.socket())))
+                """.formatted(STUB_IMAGE, daemon.socket())))
                 .json();
         tool.post("/containers/dokploy-traefik/start", jsonObject("{}")).json();
         await(() -> fetchPage("80"), "stand-in");
@@ -296,7 +296,7 @@ class ToolsTest {
                 docker service create --detach --name portainer_agent --network portainer_agent_network -p 9001:80/tcp \\
                     --mode global --constraint 'node.platform.os == linux' \\
                     --mount type=bind,src=/%s,dst=/var/run/docker.sock --mount type=bind,src=//,dst=/host %s
-                """.formatted(daemon.socket(), STAND_IN));
+                """.formatted(daemon.socket(), STUB_IMAGE));
         var tool = new ToolClient(daemon, place, "/v1.45");
         String agent = tool.awaitContainer("portainer_agent");
         await(() -> fetchPage("9001"), "stand-in");
@@ -325,7 +325,7 @@ class ToolsTest {
                  'EndpointSpec': {'Ports': [{'Protocol': 'tcp', 'PublishMode': 'ingress', 'TargetPort': 80, 'PublishedPort': 8080}]},
                  'Networks': [{'Target': 'portainer_agent_network'}],
                  'UpdateConfig': {'Parallelism': 1, 'Delay': 0, 'FailureAction': 'pause', 'Order': 'stop-first'}}
-                """.formatted(STAND_IN)), registryAuthHeader(jsonObject("{}")))
+                """.formatted(STUB_IMAGE)), registryAuthHeader(jsonObject("{}")))
                 .json();
         String first = tool.awaitContainer("form");
         await(() -> fetchPage("8080"), "stand-in");
@@ -335,10 +335,10 @@ class ToolsTest {
         // Its webhook sends back the spec with Docker's defaults, and with the digest that Go's client has asked for.
         JsonNode service = tool.get("/services/form?insertDefaults=true").json();
         ObjectNode spec = (ObjectNode) service.path("Spec");
-        JsonNode found = tool.get("/distribution/%s/json".formatted(STAND_IN)).json();
+        JsonNode found = tool.get("/distribution/%s/json".formatted(STUB_IMAGE)).json();
         spec.withObject("/TaskTemplate").put("ForceUpdate", 1);
         spec.withObject("/TaskTemplate/ContainerSpec")
-                .put("Image", STAND_IN + "@" + found.at("/Descriptor/digest").asString());
+                .put("Image", STUB_IMAGE + "@" + found.at("/Descriptor/digest").asString());
         tool.post(
                         "/services/%s/update?version=%s"
                                 .formatted(service.path("ID").asString(), service.at("/Version/Index")),
@@ -347,11 +347,11 @@ class ToolsTest {
         assertThat(execInContainer(awaitReplacementContainer(tool, "form", first), "cat /data/file /etc/hosts"))
                 .contains("kept", "192.0.2.7");
 
-        Files.writeString(place.resolve("stack.yml"), "services: {web: {image: '%s'}}".formatted(STAND_IN));
+        Files.writeString(place.resolve("stack.yml"), "services: {web: {image: '%s'}}".formatted(STUB_IMAGE));
         host.shell("docker stack deploy --with-registry-auth --resolve-image=never --compose-file stack.yml shop");
         String task = tool.awaitContainer("shop_web");
         host.shell("docker stack deploy --prune --with-registry-auth --compose-file stack.yml shop");
-        assertThat(tool.get("/services/shop_web").text()).contains(STAND_IN + "@sha256:");
+        assertThat(tool.get("/services/shop_web").text()).contains(STUB_IMAGE + "@sha256:");
         assertThat(tool.awaitContainer("shop_web"))
                 .as("the digest of what a task runs does not replace it")
                 .isEqualTo(task);
@@ -364,7 +364,7 @@ class ToolsTest {
                 docker service create -d --name detailed -e asdf=test1 -e B1=2 -e hidden=3 --container-label team=a \\
                   --container-label zone=b --log-driver json-file --log-opt env=asdf --log-opt env-regex=^B \\
                   --log-opt labels=team --log-opt labels-regex=^zo --log-opt tag=web %s sh -c 'echo LogLine; httpd -f'
-                """.formatted(STAND_IN));
+                """.formatted(STUB_IMAGE));
 
         await(
                 () -> host.shell("docker service logs --details detailed"),

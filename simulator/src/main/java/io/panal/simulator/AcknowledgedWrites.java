@@ -13,17 +13,17 @@ import java.util.TreeSet;
 final class AcknowledgedWrites {
     private final TreeSet<Id<Service>> created = new TreeSet<>();
     private final Map<Id<Service>, Long> updatedFrom = new TreeMap<>();
-    private final TreeSet<Id<Service>> asked = new TreeSet<>();
+    private final TreeSet<Id<Service>> possiblyRemoved = new TreeSet<>();
     private final TreeSet<Id<Service>> removed = new TreeSet<>();
-    private long newest;
+    private long newestVersion;
 
     /// A removal may be done even if nobody was told.
     void recordRequest(Command command, View view) {
         if (command instanceof Command.RollBackStack back) {
-            view.servicesOfStack(back.stack()).forEach(service -> asked.add(service.id()));
+            view.servicesOfStack(back.stack()).forEach(service -> possiblyRemoved.add(service.id()));
         }
         if (command instanceof Command.RemoveService(Id<Service> id, var _)) {
-            asked.add(id);
+            possiblyRemoved.add(id);
         }
     }
 
@@ -36,7 +36,7 @@ final class AcknowledgedWrites {
         if (view.version() < done.version()) {
             throw new InvariantViolation("every acknowledged write is in the log: %s is missing".formatted(command));
         }
-        newest = Math.max(newest, done.version());
+        newestVersion = Math.max(newestVersion, done.version());
         if (command instanceof Command.CreateService create) {
             created.add(create.id());
         } else if (command instanceof Command.UpdateService update) {
@@ -49,12 +49,12 @@ final class AcknowledgedWrites {
 
     /// The version of the newest state that was mentioned in an answer.
     long newestVersion() {
-        return newest;
+        return newestVersion;
     }
 
     void check(View view) {
         for (Id<Service> id : created) {
-            if (!asked.contains(id) && view.services().find(id).isEmpty()) {
+            if (!possiblyRemoved.contains(id) && view.services().find(id).isEmpty()) {
                 throw new InvariantViolation("no acknowledged write is lost: service %s is missing".formatted(id));
             }
         }

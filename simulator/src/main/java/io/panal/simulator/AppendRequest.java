@@ -17,21 +17,21 @@ record AppendRequest(
         int committed,
         Optional<LogEncryption.Snapshot> snapshot) {
 
-    private static final int AT_ONCE = 50;
+    private static final int ENTRIES_MAX = 50;
 
     /// The message for a member with this many entries.
     ///
     /// @param snapshot replaces missing entries that the leader no longer has
-    static AppendRequest forFollower(int length, Optional<LogEncryption.Snapshot> snapshot, Replica by) {
-        ReplicaLog copy = by.log();
+    static AppendRequest forFollower(int length, Optional<LogEncryption.Snapshot> snapshot, Replica leader) {
+        ReplicaLog copy = leader.log();
         int after = snapshot.map(LogEncryption.Snapshot::length).orElse(length);
-        List<RaftEntry> next = copy.between(after, Math.min(copy.length(), after + AT_ONCE));
-        return new AppendRequest(by.term(), after, copy.termOf(after), next, copy.committed(), snapshot);
+        List<RaftEntry> next = copy.between(after, Math.min(copy.length(), after + ENTRIES_MAX));
+        return new AppendRequest(leader.term(), after, copy.termOf(after), next, copy.committed(), snapshot);
     }
 
     /// Where to look for the last common entry, if it is not the one before these.
     int backtrackIndex() {
-        return Math.max(0, after - AT_ONCE);
+        return Math.max(0, after - ENTRIES_MAX);
     }
 
     /// @param matched the number of common entries; an estimate if `isSuccess` is false

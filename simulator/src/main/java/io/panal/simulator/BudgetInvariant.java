@@ -48,13 +48,13 @@ final class BudgetInvariant {
                                 other -> other.slotName().equals(task.slotName()) && other.isDesired() && isReadyOnLiveNode(other, after));
     }
 
-    private static long countOtherUnavailable(Task taken, Service service, Batch batch, View view) {
+    private static long countOtherUnavailable(Task disruptedTask, Service service, Batch batch, View view) {
         Duration monitor = service.spec()
                 .updateConfig()
                 .flatMap(ServiceSpec.UpdateConfig::monitor)
                 .orElse(Duration.ofSeconds(5));
         List<Task> others = view.tasksOf(service.id()).stream()
-                .filter(task -> !task.slotName().equals(taken.slotName()))
+                .filter(task -> !task.slotName().equals(disruptedTask.slotName()))
                 .toList();
         long ready = others.stream()
                 .filter(task -> task.isDesired() && isReadyOnLiveNode(task, view) && !mayBePaused(task, view))
@@ -63,7 +63,7 @@ final class BudgetInvariant {
                 .map(Task::slotName)
                 .distinct()
                 .count();
-        long desired = taken.isGlobal()
+        long desired = disruptedTask.isGlobal()
                 ? others.stream().map(Task::slotName).distinct().count()
                 : service.spec().replicas() - 1;
         return desired - ready;

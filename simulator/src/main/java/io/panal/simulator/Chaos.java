@@ -32,30 +32,30 @@ import java.util.stream.Stream;
 /// Faults come first, and the rules are checked after every step. Then the faults end, and within a limited time
 /// the cluster must reach the wanted state.
 public final class Chaos {
-    private static final Duration TIMEOUT = Duration.ofMinutes(8);
+    private static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(8);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(15);
-    private static final int MOST_SERVICES = 5;
-    private static final int ATTEMPTS = 10;
+    private static final int SERVICES_MAX = 5;
+    private static final int COMMAND_ATTEMPTS_MAX = 10;
     private static final long LONGEST_PAUSE_MILLIS = 6_000;
     private static final long LONGEST_FAULT_MILLIS = 30_000;
     private static final long SMALL_SKEW_MILLIS = 30_000;
     private static final long LARGE_SKEW_MILLIS = 3_600_000;
 
-    private final SplittableRandom chance;
+    private final SplittableRandom random;
     private final World world;
     private final SimulatedSwarm swarm;
-    private final List<String> story = new ArrayList<>();
-    private int names;
+    private final List<String> eventLog = new ArrayList<>();
+    private int serviceCounter;
 
-    private final boolean isVoting;
+    private final boolean simulatesRaft;
 
-    private Chaos(long seed, boolean isVoting) {
-        this.isVoting = isVoting;
-        this.chance = new SplittableRandom(seed ^ 0x5EED);
+    private Chaos(long seed, boolean simulatesRaft) {
+        this.simulatesRaft = simulatesRaft;
+        this.random = new SplittableRandom(seed ^ 0x5EED);
         this.world = new World(seed);
-        int managers = 1 + 2 * chance.nextInt(3);
-        int workers = 1 + chance.nextInt(4);
-        this.swarm = isVoting
+        int managers = 1 + 2 * random.nextInt(3);
+        int workers = 1 + random.nextInt(4);
+        this.swarm = simulatesRaft
                 ? SimulatedSwarm.withRaft(world, managers, workers)
                 : SimulatedSwarm.of(world, managers, workers);
         swarm.images().configure("done", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(2)));
@@ -78,35 +78,35 @@ public final class Chaos {
         try {
             chaos.runRandomSteps(steps);
             chaos.healAndAwaitConvergence();
-            if (chaos.isVoting) {
+            if (chaos.simulatesRaft) {
                 chaos.checkMinorityFaults();
             }
-            return List.copyOf(chaos.story);
-        } catch (RuntimeException broken) {
-            List<String> last = chaos.story.subList(Math.max(0, chaos.story.size() - 12), chaos.story.size());
-            InvariantViolation told =
-                    new InvariantViolation("%s\nafter %s".formatted(describeFailure(broken), String.join("; ", last)));
-            told.initCause(broken);
-            throw told;
+            return List.copyOf(chaos.eventLog);
+        } catch (RuntimeException failure) {
+            List<String> last = chaos.eventLog.subList(Math.max(0, chaos.eventLog.size() - 12), chaos.eventLog.size());
+            InvariantViolation violation =
+                    new InvariantViolation("%s\nafter %s".formatted(describeFailure(failure), String.join("; ", last)));
+            violation.initCause(failure);
+            throw violation;
         }
     }
 
-    private static String describeFailure(RuntimeException broken) {
-        return broken instanceof InvariantViolation ? String.valueOf(broken.getMessage()) : broken.toString();
+    private static String describeFailure(RuntimeException failure) {
+        return failure instanceof InvariantViolation ? String.valueOf(failure.getMessage()) : failure.toString();
     }
 
     private void runRandomSteps(int steps) {
         swarm.log().setFaultFree(false);
         for (int step = 0; step < steps; step++) {
-            if (chance.nextInt(5) < 3) {
+            if (random.nextInt(5) < 3) {
                 submitRandomCommand();
             } else {
                 injectFault();
             }
-            if (isVoting) {
+            if (simulatesRaft) {
                 injectManagerFault();
             }
-            world.advance(Duration.ofMillis(chance.nextLong(LONGEST_PAUSE_MILLIS)));
+            world.advance(Duration.ofMillis(random.nextLong(LONGEST_PAUSE_MILLIS)));
             EndpointInvariants.check(swarm);
         }
     }
@@ -132,62 +132,62 @@ public final class Chaos {
         world.advance(Duration.ofSeconds(20));
         List<Node> nodes = List.copyOf(swarm.view().nodes().all());
         for (int i = 0; i < nodes.size(); i++) {
-            boolean isLeftOut = i > 0 && i == nodes.size() - 1 && chance.nextBoolean();
+            boolean isLeftOut = i > 0 && i == nodes.size() - 1 && random.nextBoolean();
             Id<Node> id = nodes.get(i).id();
             retryUntilDone(() -> buildNodeUpdate(id, isLeftOut ? Node.Availability.DRAIN : Node.Availability.ACTIVE));
         }
         // What was restlessly wanted would close circles.
         for (Service service : List.copyOf(swarm.view().services().all())) {
-            retryUntilDone(() -> buildServiceUpdate(service.id(), spec(service.spec().name(), SpecChoices.NONE, "")));
+            retryUntilDone(() -> buildServiceUpdate(service.id(), spec(service.spec().name(), SpecChoices.STABLE, "")));
         }
         for (Service service : List.copyOf(swarm.view().services().all())) {
-            retryUntilDone(() -> buildServiceUpdate(service.id(), spec(service.spec().name(), SpecChoices.NONE, chainDependencyLabels(service))));
+            retryUntilDone(() -> buildServiceUpdate(service.id(), spec(service.spec().name(), SpecChoices.STABLE, chainDependencyLabels(service))));
         }
-        List<String> open = List.of("nothing was looked at");
-        for (int look = 0; look < TIMEOUT.toSeconds() / 10 && !open.isEmpty(); look++) {
+        List<String> differences = List.of("nothing was looked at");
+        for (int poll = 0; poll < CONVERGENCE_TIMEOUT.toSeconds() / 10 && !differences.isEmpty(); poll++) {
             world.advance(Duration.ofSeconds(10));
-            open = Stream.concat(ConvergenceChecks.findDifferences(swarm).stream(), swarm.log().findDifferences().stream())
+            differences = Stream.concat(ConvergenceChecks.findDifferences(swarm).stream(), swarm.log().findDifferences().stream())
                     .toList();
         }
         swarm.checkAcknowledged();
-        if (!open.isEmpty()) {
+        if (!differences.isEmpty()) {
             throw new InvariantViolation("without faults the cluster reaches the state in its specs: %s; the log is %s"
-                    .formatted(open, swarm.log()));
+                    .formatted(differences, swarm.log()));
         }
     }
 
     private void checkMinorityFaults() {
         MajorityInvariant invariant = new MajorityInvariant(swarm);
-        for (SimulatedMachine follower : invariant.minority(chance.nextInt(4))) {
+        for (SimulatedMachine follower : invariant.minority(random.nextInt(4))) {
             injectHostFault(follower);
         }
-        invariant.checkDuringAndAfterFaults(Duration.ofMillis(chance.nextLong(LONGEST_FAULT_MILLIS)));
+        invariant.checkDuringAndAfterFaults(Duration.ofMillis(random.nextLong(LONGEST_FAULT_MILLIS)));
     }
 
     private void injectHostFault(SimulatedMachine machine) {
         HostFault[] all = HostFault.values();
-        HostFault fault = all[chance.nextInt(all.length)];
+        HostFault fault = all[random.nextInt(all.length)];
         recordEvent(machine + " " + fault);
         fault.apply(swarm, machine);
     }
 
-    private void recordEvent(String what) {
-        story.add(Duration.between(World.BEGINNING, world.now()).toMillis() + " ms " + what);
+    private void recordEvent(String description) {
+        eventLog.add(Duration.between(World.BEGINNING, world.now()).toMillis() + " ms " + description);
     }
 
     private void submitRandomCommand() {
         List<Service> services = List.copyOf(swarm.view().services().all());
-        Optional<Service> some =
-                services.isEmpty() ? Optional.empty() : Optional.of(services.get(chance.nextInt(services.size())));
-        switch (chance.nextInt(7)) {
+        Optional<Service> randomService =
+                services.isEmpty() ? Optional.empty() : Optional.of(services.get(random.nextInt(services.size())));
+        switch (random.nextInt(7)) {
             case 6 -> changeRandomGuest();
             case 0, 1 -> createRandomService(services);
             case 2, 3 ->
-                some.flatMap(service -> buildServiceUpdate(service.id(), spec(service.spec().name(), randomChoices(), randomDependencyLabels(services))))
+                randomService.flatMap(service -> buildServiceUpdate(service.id(), spec(service.spec().name(), randomChoices(), randomDependencyLabels(services))))
                         .ifPresent(this::submitToRandomManager);
             case 4 -> {
                 if (services.size() > 2) {
-                    some.ifPresent(service -> {
+                    randomService.ifPresent(service -> {
                         recordEvent("rm " + service.spec().name());
                         submitToRandomManager(new Command.RemoveService(service.id()));
                     });
@@ -195,7 +195,7 @@ public final class Chaos {
             }
             default -> {
                 Node.Availability[] all = Node.Availability.values();
-                buildNodeUpdate(randomMachine().id(), all[chance.nextInt(all.length)]).ifPresent(this::submitToRandomManager);
+                buildNodeUpdate(randomMachine().id(), all[random.nextInt(all.length)]).ifPresent(this::submitToRandomManager);
             }
         }
     }
@@ -204,7 +204,7 @@ public final class Chaos {
     /// created again.
     private void changeRandomGuest() {
         Optional<Network> yard = swarm.view().networkNamed("yard");
-        List<Guest> there = List.copyOf(swarm.view().guests().all());
+        List<Guest> guests = List.copyOf(swarm.view().guests().all());
         if (yard.isEmpty()) {
             recordEvent("network yard");
             var yardSpec = new Network.NetworkSpec(
@@ -218,33 +218,33 @@ public final class Chaos {
                     false,
                     Optional.of(new Network.Ipam("", Map.of(), List.of(Network.Subnet.of("10.77.0.0/29", "", "")))));
             submitToRandomManager(new Command.CreateNetwork(new Id<>(world.freshName()), yardSpec));
-        } else if (there.isEmpty() || chance.nextInt(3) > 0) {
-            String container = "run-" + chance.nextInt(9);
+        } else if (guests.isEmpty() || random.nextInt(3) > 0) {
+            String container = "run-" + random.nextInt(9);
             recordEvent("host " + container);
             submitToRandomManager(new Command.HostGuest(
                     new Id<>(world.freshName()), randomMachine().id(), container, "yard", List.of(container), ""));
         } else {
-            Guest gone = there.get(chance.nextInt(there.size()));
-            recordEvent("drop " + gone.container());
-            submitToRandomManager(new Command.DropGuests(gone.node(), List.of(gone.id())));
+            Guest removedGuest = guests.get(random.nextInt(guests.size()));
+            recordEvent("drop " + removedGuest.container());
+            submitToRandomManager(new Command.DropGuests(removedGuest.node(), List.of(removedGuest.id())));
             submitToRandomManager(new Command.RemoveNetwork(yard.get().id()));
         }
     }
 
     private String randomImage() {
-        return switch (chance.nextInt(6)) {
-            case 0 -> "bad:" + chance.nextInt(3);
-            case 1 -> "gone:" + chance.nextInt(3);
-            case 2 -> "api:" + chance.nextInt(3);
-            default -> "web:" + chance.nextInt(3);
+        return switch (random.nextInt(6)) {
+            case 0 -> "bad:" + random.nextInt(3);
+            case 1 -> "gone:" + random.nextInt(3);
+            case 2 -> "api:" + random.nextInt(3);
+            default -> "web:" + random.nextInt(3);
         };
     }
 
     private void createRandomService(List<Service> present) {
-        if (present.size() < MOST_SERVICES) {
-            names++;
-            String kind = List.of("global", "some", "some", "some", "job").get(chance.nextInt(5));
-            String name = (chance.nextBoolean() ? "first" : "stop") + "-" + kind + names;
+        if (present.size() < SERVICES_MAX) {
+            serviceCounter++;
+            String kind = List.of("global", "some", "some", "some", "job").get(random.nextInt(5));
+            String name = (random.nextBoolean() ? "first" : "stop") + "-" + kind + serviceCounter;
             recordEvent("create " + name);
             submitToRandomManager(new Command.CreateService(new Id<>(world.freshName()), spec(name, randomChoices(), randomDependencyLabels(present)), ""));
         }
@@ -269,7 +269,7 @@ public final class Chaos {
                     node.meta().version().index(),
                     new Node.NodeSpec(
                             node.spec().name(),
-                            chance.nextBoolean() ? Map.of("disk", "ssd") : Map.of(),
+                            random.nextBoolean() ? Map.of("disk", "ssd") : Map.of(),
                             node.spec().role(),
                             availability));
         });
@@ -277,12 +277,12 @@ public final class Chaos {
 
     /// Repeats the request until it succeeds, because its data may be outdated when it arrives.
     private void retryUntilDone(Supplier<Optional<Command>> request) {
-        Optional<Command> open = request.get();
-        for (int attempt = 0; attempt < ATTEMPTS && open.isPresent(); attempt++) {
-            Response response = swarm.await(swarm.managers().getFirst(), open.get());
-            open = response instanceof Response.Done ? Optional.empty() : request.get();
+        Optional<Command> pending = request.get();
+        for (int attempt = 0; attempt < COMMAND_ATTEMPTS_MAX && pending.isPresent(); attempt++) {
+            Response response = swarm.await(swarm.managers().getFirst(), pending.get());
+            pending = response instanceof Response.Done ? Optional.empty() : request.get();
         }
-        open.ifPresent(command -> {
+        pending.ifPresent(command -> {
             throw new InvariantViolation(
                     "without faults requests succeed: %s; the log is %s".formatted(command, swarm.log()));
         });
@@ -293,26 +293,26 @@ public final class Chaos {
                 .filter(manager -> manager.machine().isUp())
                 .toList();
         if (!up.isEmpty()) {
-            swarm.submit(up.get(chance.nextInt(up.size())), command, _ -> {});
+            swarm.submit(up.get(random.nextInt(up.size())), command, _ -> {});
         }
     }
 
     /// A random change of a service.
     private record SpecChoices(String image, int replicas, boolean publishes, boolean hasConstraint, String failureAction) {
-        static final SpecChoices NONE = new SpecChoices("web:9", 2, false, false, "continue");
+        static final SpecChoices STABLE = new SpecChoices("web:9", 2, false, false, "continue");
     }
 
     private SpecChoices randomChoices() {
-        String afterFailure = List.of("continue", "pause", "rollback").get(chance.nextInt(3));
-        return new SpecChoices(randomImage(), chance.nextInt(6), chance.nextBoolean(), chance.nextInt(4) == 0, afterFailure);
+        String afterFailure = List.of("continue", "pause", "rollback").get(random.nextInt(3));
+        return new SpecChoices(randomImage(), random.nextInt(6), random.nextBoolean(), random.nextInt(4) == 0, afterFailure);
     }
 
     /// Sometimes a service is to wait for another one, though that may never run. One that closes a circle is
     /// refused.
     private String randomDependencyLabels(List<Service> others) {
-        return others.isEmpty() || chance.nextInt(3) > 0
+        return others.isEmpty() || random.nextInt(3) > 0
                 ? ""
-                : dependencyLabels(others.get(chance.nextInt(others.size())).spec().name(), chance.nextBoolean());
+                : dependencyLabels(others.get(random.nextInt(others.size())).spec().name(), random.nextBoolean());
     }
 
     /// In calm times each waits for the one before it.
@@ -353,40 +353,40 @@ public final class Chaos {
     }
 
     /// @param labels the labels as members of a JSON object
-    private static ServiceSpec spec(String name, SpecChoices whim, String labels) {
+    private static ServiceSpec spec(String name, SpecChoices choices, String labels) {
         if (name.contains("job")) {
             return jobSpec(name);
         }
         String order = name.startsWith("first") ? "start-first" : "stop-first";
         String mode = name.contains("global")
                 ? "{\"Global\": {}}"
-                : "{\"Replicated\": {\"Replicas\": %d}}".formatted(whim.replicas());
-        String constraints = whim.hasConstraint() ? "\"node.labels.disk==ssd\"" : "";
-        String ports = whim.publishes() ? "{\"TargetPort\": 80}" : "";
+                : "{\"Replicated\": {\"Replicas\": %d}}".formatted(choices.replicas());
+        String constraints = choices.hasConstraint() ? "\"node.labels.disk==ssd\"" : "";
+        String ports = choices.publishes() ? "{\"TargetPort\": 80}" : "";
         String json = """
                 {"Name": "%s", "Labels": {%s}, "Mode": %s,
                  "TaskTemplate": {"ContainerSpec": {"Image": "%s"}, "Placement": {"Constraints": [%s]}},
                  "UpdateConfig": {"Parallelism": 2, "Order": "%s", "FailureAction": "%s", "Monitor": 1000000000},
                  "EndpointSpec": {"Ports": [%s]}}
-                """.formatted(name, labels, mode, whim.image(), constraints, order, whim.failureAction(), ports);
+                """.formatted(name, labels, mode, choices.image(), constraints, order, choices.failureAction(), ports);
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
     private SimulatedMachine randomMachine() {
         List<SimulatedMachine> machines = swarm.machines();
-        return machines.get(chance.nextInt(machines.size()));
+        return machines.get(random.nextInt(machines.size()));
     }
 
     private void injectManagerFault() {
         List<SimulatedManagerRole> managers = swarm.managers();
-        SimulatedManagerRole one = managers.get(chance.nextInt(managers.size()));
-        switch (chance.nextInt(9)) {
+        SimulatedManagerRole target = managers.get(random.nextInt(managers.size()));
+        switch (random.nextInt(9)) {
             case 0 -> {
-                recordEvent("kill the daemon of " + one.machine());
-                swarm.stopDaemon(one.machine());
-                world.schedule(Duration.ofMillis(chance.nextLong(300, 4_000)), () -> {
-                    if (!one.machine().isUp()) {
-                        swarm.restart(one.machine());
+                recordEvent("kill the daemon of " + target.machine());
+                swarm.stopDaemon(target.machine());
+                world.schedule(Duration.ofMillis(random.nextLong(300, 4_000)), () -> {
+                    if (!target.machine().isUp()) {
+                        swarm.restart(target.machine());
                     }
                 });
             }
@@ -394,24 +394,24 @@ public final class Chaos {
                 recordEvent("kill all managers' daemons");
                 managers.forEach(manager -> swarm.stopDaemon(manager.machine()));
                 managers.forEach(manager -> world.schedule(
-                        Duration.ofMillis(chance.nextLong(500, 2_000)), () -> swarm.restart(manager.machine())));
+                        Duration.ofMillis(random.nextLong(500, 2_000)), () -> swarm.restart(manager.machine())));
             }
             case 2 -> {
-                recordEvent("damage the log of " + one.machine());
-                swarm.damageLog(one.machine());
+                recordEvent("damage the log of " + target.machine());
+                swarm.damageLog(target.machine());
             }
             case 3 -> {
-                Optional<String> key = chance.nextInt(4) > 0 ? Optional.of(world.freshName()) : Optional.empty();
+                Optional<String> key = random.nextInt(4) > 0 ? Optional.of(world.freshName()) : Optional.empty();
                 recordEvent(key.isPresent() ? "another unlock key" : "autolock off");
                 swarm.view()
                         .cluster()
                         .map(cluster -> LockSettings.autolockCommand(cluster, key))
                         .ifPresent(this::submitToRandomManager);
             }
-            case 4 -> injectHostFault(one.machine());
+            case 4 -> injectHostFault(target.machine());
             default -> {
-                if (one.machine().isUp()) {
-                    swarm.read(one, Duration.ofSeconds(10), _ -> {});
+                if (target.machine().isUp()) {
+                    swarm.read(target, Duration.ofSeconds(10), _ -> {});
                 }
             }
         }
@@ -419,7 +419,7 @@ public final class Chaos {
 
     private void injectFault() {
         SimulatedMachine machine = randomMachine();
-        switch (chance.nextInt(12)) {
+        switch (random.nextInt(12)) {
             case 0, 1 -> {
                 recordEvent("crash " + machine);
                 swarm.crash(machine);
@@ -438,19 +438,19 @@ public final class Chaos {
             }
             case 7 -> {
                 recordEvent("bad network");
-                swarm.network().degrade(chance.nextLong(5, 800), chance.nextInt(30));
+                swarm.network().degrade(random.nextLong(5, 800), random.nextInt(30));
             }
             case 8 -> {
                 recordEvent("slow disk on " + machine);
-                machine.slowDown(1 + chance.nextInt(40));
+                machine.slowDown(1 + random.nextInt(40));
             }
             case 9 -> {
-                SimulatedMachine whose =
-                        chance.nextBoolean() ? machine : swarm.machine("leader").orElse(machine);
-                long most = chance.nextBoolean() ? LARGE_SKEW_MILLIS : SMALL_SKEW_MILLIS;
-                Duration off = Duration.ofMillis(chance.nextLong(-most, most));
-                recordEvent("clock of %s off by %s".formatted(whose, off));
-                whose.skewClock(off);
+                SimulatedMachine skewedMachine =
+                        random.nextBoolean() ? machine : swarm.machine("leader").orElse(machine);
+                long skewMillisMax = random.nextBoolean() ? LARGE_SKEW_MILLIS : SMALL_SKEW_MILLIS;
+                Duration skew = Duration.ofMillis(random.nextLong(-skewMillisMax, skewMillisMax));
+                recordEvent("clock of %s off by %s".formatted(skewedMachine, skew));
+                skewedMachine.skewClock(skew);
             }
             case 10 -> {
                 recordEvent("another leader");
@@ -462,17 +462,17 @@ public final class Chaos {
 
     private void injectContainerFaults() {
         swarm.images()
-                .configure("bad", new ImageBehaviour.Script.Exits(chance.nextInt(3), Duration.ofMillis(chance.nextInt(4_000))));
+                .configure("bad", new ImageBehaviour.Script.Exits(random.nextInt(3), Duration.ofMillis(random.nextInt(4_000))));
         swarm.images().configure("gone", new ImageBehaviour.Script.PullFails("No such image"));
-        Duration well = Duration.ofMillis(chance.nextInt(6_000));
-        Optional<Duration> ill =
-                chance.nextBoolean() ? Optional.of(Duration.ofMillis(chance.nextInt(20_000))) : Optional.empty();
-        swarm.images().configure("api", new ImageBehaviour.Script.HealthCheck(Optional.of(well), ill));
+        Duration healthyAfter = Duration.ofMillis(random.nextInt(6_000));
+        Optional<Duration> unhealthyAfter =
+                random.nextBoolean() ? Optional.of(Duration.ofMillis(random.nextInt(20_000))) : Optional.empty();
+        swarm.images().configure("api", new ImageBehaviour.Script.HealthCheck(Optional.of(healthyAfter), unhealthyAfter));
         List<Task> running = swarm.view().tasks().all().stream()
                 .filter(task -> swarm.runningTasks().contains(task.id()))
                 .toList();
         if (!running.isEmpty()) {
-            Task task = running.get(chance.nextInt(running.size()));
+            Task task = running.get(random.nextInt(running.size()));
             recordEvent("kill a task of service " + task.serviceId());
             swarm.kill(task);
         }

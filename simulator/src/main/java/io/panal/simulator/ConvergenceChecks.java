@@ -22,10 +22,10 @@ final class ConvergenceChecks {
 
     /// @param view the state to compare with the machines
     static List<String> findDifferences(SimulatedSwarm swarm, View view) {
-        List<String> open = new ArrayList<>();
+        List<String> differences = new ArrayList<>();
         for (Node node : view.nodes().all()) {
             if (node.status().state() != Node.State.READY) {
-                open.add(
+                differences.add(
                         "node %s is %s".formatted(node.hostname(), node.status().state()));
             }
         }
@@ -33,36 +33,36 @@ final class ConvergenceChecks {
         for (Service service : view.services().all()) {
             List<Task> running = runningTasks(service, view);
             running.forEach(task -> desired.add(task.id()));
-            checkService(service, running, view, open);
+            checkService(service, running, view, differences);
         }
-        checkDrainedNodes(view, open);
+        checkDrainedNodes(view, differences);
         for (Task task : view.tasks().all()) {
             if (view.services().find(task.serviceId()).isEmpty()) {
-                open.add("task %s belongs to a removed service".formatted(task.id()));
+                differences.add("task %s belongs to a removed service".formatted(task.id()));
             }
         }
-        TreeSet<Id<Task>> really = new TreeSet<>(swarm.runningTasks());
-        if (!really.equals(desired)) {
-            open.add("containers run for %s, the state says %s".formatted(really, desired));
+        TreeSet<Id<Task>> actual = new TreeSet<>(swarm.runningTasks());
+        if (!actual.equals(desired)) {
+            differences.add("containers run for %s, the state says %s".formatted(actual, desired));
         }
         for (SimulatedManagerRole manager : swarm.managers()) {
             if (manager.index() != swarm.log().length()) {
-                open.add("%s has %d of %d entries"
+                differences.add("%s has %d of %d entries"
                         .formatted(
                                 manager.machine(), manager.index(), swarm.log().length()));
             }
         }
-        open.addAll(swarm.findRoleMismatches());
-        open.addAll(EndpointInvariants.findStaleEndpoints(swarm, view));
-        return open;
+        differences.addAll(swarm.findRoleMismatches());
+        differences.addAll(EndpointInvariants.findStaleEndpoints(swarm, view));
+        return differences;
     }
 
-    private static void checkDrainedNodes(View view, List<String> open) {
+    private static void checkDrainedNodes(View view, List<String> differences) {
         for (Node node : view.nodes().all()) {
             if (node.spec().availability() == Node.Availability.DRAIN) {
                 view.tasksOn(node.id()).stream()
                         .filter(Task::isLive)
-                        .forEach(task -> open.add("task %s is on a drained node".formatted(task.id())));
+                        .forEach(task -> differences.add("task %s is on a drained node".formatted(task.id())));
             }
         }
     }
@@ -73,7 +73,7 @@ final class ConvergenceChecks {
                 .toList();
     }
 
-    private static void checkService(Service service, List<Task> running, View view, List<String> open) {
+    private static void checkService(Service service, List<Task> running, View view, List<String> differences) {
         long count = switch (service.spec().mode()) {
             case Mode.Replicated replicated -> replicated.count();
             case Mode.Global _ ->
@@ -84,7 +84,7 @@ final class ConvergenceChecks {
         };
         long live = view.tasksOf(service.id()).stream().filter(Task::isLive).count();
         if (running.size() != count || live != count) {
-            open.add("service %s has %d live tasks, %d of them running, and wants %d"
+            differences.add("service %s has %d live tasks, %d of them running, and wants %d"
                     .formatted(service.spec().name(), live, running.size(), count));
         }
         for (Task task : running) {
@@ -92,14 +92,14 @@ final class ConvergenceChecks {
                     .spec()
                     .containerSpec()
                     .equals(service.spec().taskTemplate().containerSpec())) {
-                open.add("task %s of %s is of an old revision"
+                differences.add("task %s of %s is of an old revision"
                         .formatted(task.id(), service.spec().name()));
             }
         }
         service.updateStatus()
                 .filter(status -> status.state() == Service.UpdateState.UPDATING
                         || status.state() == Service.UpdateState.ROLLBACK_STARTED)
-                .ifPresent(status -> open.add(
+                .ifPresent(status -> differences.add(
                         "service %s is still %s".formatted(service.spec().name(), status.state())));
     }
 }

@@ -17,26 +17,26 @@ final class EndpointInvariants {
     /// Endpoints whose lease has ended but which a kernel still has. These may exist while changes are on their
     /// way, but not at rest.
     static List<String> findStaleEndpoints(SimulatedSwarm swarm, View view) {
-        List<String> outliving = new ArrayList<>();
+        List<String> staleEndpoints = new ArrayList<>();
         for (SimulatedMachine machine : swarm.machines()) {
             for (NetworkOrders.Overlay overlay : overlays(swarm, machine)) {
                 for (NetworkOrders.Peer peer : overlay.peers()) {
                     if (!view.leases().isTaken(overlay.id(), Ipv4Addresses.parse(peer.ip()))) {
-                        outliving.add(
+                        staleEndpoints.add(
                                 "%s sends to %s of %s, which nobody has".formatted(machine, peer.ip(), overlay.name()));
                     }
                 }
                 for (NetworkOrders.BalancedService service : overlay.services()) {
                     for (NetworkOrders.Backend backend : service.backends()) {
                         if (!isAddressOfService(service.id(), overlay.id(), backend.ip(), view)) {
-                            outliving.add("%s sends to %s for %s, which has no such task"
+                            staleEndpoints.add("%s sends to %s for %s, which has no such task"
                                     .formatted(machine, backend.ip(), service.name()));
                         }
                     }
                 }
             }
         }
-        return outliving;
+        return staleEndpoints;
     }
 
     /// @throws InvariantViolation if a machine sends a service's clients to another service's task
@@ -46,9 +46,9 @@ final class EndpointInvariants {
             for (NetworkOrders.Overlay overlay : overlays(swarm, machine)) {
                 for (NetworkOrders.BalancedService service : overlay.services()) {
                     for (NetworkOrders.Backend backend : service.backends()) {
-                        boolean isAnothers = tasksWithAddress(overlay.id(), backend.ip(), view).stream()
+                        boolean belongsToOtherService = tasksWithAddress(overlay.id(), backend.ip(), view).stream()
                                 .anyMatch(task -> !task.serviceId().equals(service.id()));
-                        if (isAnothers) {
+                        if (belongsToOtherService) {
                             throw new InvariantViolation(
                                     "an address is reused only when nobody sends to it any more: %s sends to %s for %s"
                                             .formatted(machine, backend.ip(), service.name()));

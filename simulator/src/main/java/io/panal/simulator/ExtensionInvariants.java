@@ -21,21 +21,21 @@ final class ExtensionInvariants {
 
     /// The first task of a revision is given a node once every replica has reached the condition, in each service
     /// that it cannot do without.
-    static void checkDependenciesRunFirst(View before, Task now, View after) {
-        boolean isFirst = now.status().state() == TaskState.ASSIGNED
-                && before.tasksFrom(now.origin().revision()).stream().noneMatch(Task::isAssigned);
+    static void checkDependenciesRunFirst(View before, Task task, View after) {
+        boolean isFirst = task.status().state() == TaskState.ASSIGNED
+                && before.tasksFrom(task.origin().revision()).stream().noneMatch(Task::isAssigned);
         if (!isFirst) {
             return;
         }
-        Map<String, Dependency> desired = after.services()
-                .find(now.serviceId())
+        Map<String, Dependency> dependencies = after.services()
+                .find(task.serviceId())
                 .map(service -> service.spec().extensions().dependsOn())
                 .orElse(Map.of());
-        desired.forEach((name, dependency) -> {
+        dependencies.forEach((name, dependency) -> {
             if (dependency.isRequired() && !isDependencySatisfied(name, dependency.condition(), after)) {
                 throw new InvariantViolation(
                         "what a task depends on runs first: task %s of %s has a node, and %s does not run"
-                                .formatted(now.id(), now.serviceId(), name));
+                                .formatted(task.id(), task.serviceId(), name));
             }
         });
     }
@@ -65,21 +65,21 @@ final class ExtensionInvariants {
     }
 
     /// A job with a schedule begins anew only after one of its times, and once for it.
-    static void checkScheduledRunIsDue(Service then, Service now) {
-        Optional<Schedule> schedule = now.spec().extensions().schedule();
-        boolean isForced = then.spec().taskTemplate().forceUpdate()
-                != now.spec().taskTemplate().forceUpdate();
-        if (schedule.isEmpty() || isForced || iteration(then) == iteration(now)) {
+    static void checkScheduledRunIsDue(Service previous, Service current) {
+        Optional<Schedule> schedule = current.spec().extensions().schedule();
+        boolean isForced = previous.spec().taskTemplate().forceUpdate()
+                != current.spec().taskTemplate().forceUpdate();
+        if (schedule.isEmpty() || isForced || iteration(previous) == iteration(current)) {
             return;
         }
-        Instant from = scheduleHandledUntil(then);
-        Instant to = scheduleHandledUntil(now);
+        Instant from = scheduleHandledUntil(previous);
+        Instant to = scheduleHandledUntil(current);
         Cron cron = Cron.of(schedule.get().cron(), schedule.get().timeZone());
-        if (iteration(now) != iteration(then) + 1
+        if (iteration(current) != iteration(previous) + 1
                 || cron.next(from).filter(time -> !time.isAfter(to)).isEmpty()) {
             throw new InvariantViolation(
                     "a scheduled run has its time: service %s runs for the time %d, and none was between %s and %s"
-                            .formatted(now.spec().name(), iteration(now), from, to));
+                            .formatted(current.spec().name(), iteration(current), from, to));
         }
     }
 

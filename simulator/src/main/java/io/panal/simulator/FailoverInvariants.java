@@ -38,7 +38,7 @@ final class FailoverInvariants {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final SimulatedSwarm swarm;
-    private final String name;
+    private final String volumeName;
     private final Predicate<SimulatedMachine> meetsNeeds;
     private final Map<Id<Node>, Instant> announcements = new TreeMap<>();
     private Volume volume;
@@ -52,11 +52,11 @@ final class FailoverInvariants {
     private long lastDiscardedRows;
 
     /// @param meetsNeeds whether a host has all that the service needs
-    FailoverInvariants(SimulatedSwarm swarm, String name, Predicate<SimulatedMachine> meetsNeeds) {
+    FailoverInvariants(SimulatedSwarm swarm, String volumeName, Predicate<SimulatedMachine> meetsNeeds) {
         this.swarm = swarm;
-        this.name = name;
+        this.volumeName = volumeName;
         this.meetsNeeds = meetsNeeds;
-        volume = swarm.view().volumeNamed(name).orElseThrow();
+        volume = swarm.view().volumeNamed(volumeName).orElseThrow();
         avoidableSince = now();
     }
 
@@ -80,7 +80,7 @@ final class FailoverInvariants {
                     .runUntil(
                             () -> swarm.view().version() != before.version(),
                             Collections.min(List.of(POLL_INTERVAL, Duration.between(now(), end))));
-            Volume next = swarm.view().volumeNamed(name).orElseThrow();
+            Volume next = swarm.view().volumeNamed(volumeName).orElseThrow();
             if (!next.owner().equals(volume.owner())) {
                 checkLoss(next);
                 ownerFaultyAt = now();
@@ -138,13 +138,13 @@ final class FailoverInvariants {
         Optional<SimulatedStandbys.StandbyCopy> standby =
                 disk(target).standbys().find(next.id(), next.home().arrival());
         long rows = disk(owner())
-                .copy(name)
+                .copy(volumeName)
                 .filter(copy -> copy.epoch() == volume.home().epoch())
                 .map(SimulatedVolumes.Copy::rows)
                 .orElse(0L);
         long lost = standby.map(whole -> rows - whole.copy().rows()).orElse(0L);
         if (next.home().arrival().equals(Volume.Ownership.FAILBACK)) {
-            lost = rows - disk(owner()).arrivedRows(name);
+            lost = rows - disk(owner()).arrivedRows(volumeName);
             discardedRows -= lastDiscardedRows;
         }
         lastDiscardedRows = Math.max(0, lost);
@@ -159,7 +159,7 @@ final class FailoverInvariants {
         boolean couldSendThem = ownerSettledAt.plus(SILENCE_GRACE).isAfter(now());
         if (isInPlannedGrace || couldSendThem) {
             throw new InvariantViolation("no row is discarded that waiting would have saved: %s loses %d from %s at %s"
-                    .formatted(name, lost, owner(), now()));
+                    .formatted(volumeName, lost, owner(), now()));
         }
         Duration stated =
                 next.standbys().takeover().flatMap(Standby.Failover::loss).orElse(Duration.ZERO);
@@ -170,13 +170,13 @@ final class FailoverInvariants {
                         .plus(tolerated)
                         .isBefore(disk(owner()).lastWriteAt()))
                 .isPresent()) {
-            throw new InvariantViolation("a failover loses no more than it says: %s says %s".formatted(name, stated));
+            throw new InvariantViolation("a failover loses no more than it says: %s says %s".formatted(volumeName, stated));
         }
     }
 
     private void checkOutage() {
         boolean isServed = disk(owner()).lastWriteAt().plusSeconds(1).isAfter(now());
-        boolean isNeeded = swarm.view().servicesMounting(name).stream()
+        boolean isNeeded = swarm.view().servicesMounting(volumeName).stream()
                 .anyMatch(service -> service.spec().replicas() > 0);
         // A new leader starts each wait again.
         if (isServed

@@ -14,52 +14,52 @@ import java.util.stream.Stream;
 final class Followers {
     private static final Duration RESEND_DELAY = Duration.ofMillis(500);
 
-    private final RaftGroup all;
+    private final RaftGroup replicas;
     private final Replica replica;
-    private final Map<MemberId, Progress> known = new TreeMap<>();
+    private final Map<MemberId, Progress> progressByMember = new TreeMap<>();
 
     private static final class Progress {
-        private int next;
+        private int nextIndex;
         private int matched;
-        private Instant answered;
-        private boolean isAsked;
-        private boolean hasAnswered;
+        private Instant lastResponseAt;
+        private boolean hasRequestInFlight;
+        private boolean hasResponded;
 
         Progress(int next, Instant now) {
-            this.next = next;
-            this.answered = now;
+            this.nextIndex = next;
+            this.lastResponseAt = now;
         }
     }
 
-    Followers(RaftGroup all, Replica replica) {
-        this.all = all;
+    Followers(RaftGroup replicas, Replica replica) {
+        this.replicas = replicas;
         this.replica = replica;
     }
 
     void clear() {
-        known.clear();
+        progressByMember.clear();
     }
 
     private Progress progressOf(MemberId member) {
-        return known.computeIfAbsent(member, _ -> new Progress(replica.log().length(), replica.now()));
+        return progressByMember.computeIfAbsent(member, _ -> new Progress(replica.log().length(), replica.now()));
     }
 
     boolean isResponsive(MemberId member) {
-        Progress other = known.get(member);
-        return other != null && other.answered.plus(Replica.LONGEST_SILENCE).isAfter(replica.now());
+        Progress other = progressByMember.get(member);
+        return other != null && other.lastResponseAt.plus(Replica.ELECTION_TIMEOUT_MAX).isAfter(replica.now());
     }
 
     /// Unlike [#isResponsive], false until its first answer.
     boolean isReachable(MemberId member) {
-        Progress other = known.get(member);
+        Progress other = progressByMember.get(member);
         return other != null
-                && other.hasAnswered
-                && other.answered.plus(Voters.SILENCE_LIMIT).isAfter(replica.now());
+                && other.hasResponded
+                && other.lastResponseAt.plus(Voters.SILENCE_LIMIT).isAfter(replica.now());
     }
 
     /// The number of entries that a member certainly has.
     int matchIndex(MemberId member) {
-        Progress other = known.get(member);
+        Progress other = progressByMember.get(member);
         return other == null ? 0 : other.matched;
     }
 
@@ -78,60 +78,60 @@ final class Followers {
     }
 
     private void replicateTo(MemberId to, boolean isHeartbeat) {
-        Progress other = progressOf(to);
-        Optional<Replica> called = all.of(to.node()).filter(found -> found.id().equals(to));
+        Progress progress = progressOf(to);
+        Optional<Replica> receiver = replicas.of(to.node()).filter(found -> found.id().equals(to));
         if (replica.role() != Role.LEADER
-                || other.isAsked
-                || called.isEmpty()
-                || (!isHeartbeat && other.next >= replica.log().length())) {
+                || progress.hasRequestInFlight
+                || receiver.isEmpty()
+                || (!isHeartbeat && progress.nextIndex >= replica.log().length())) {
             return;
         }
-        Optional<LogEncryption.Snapshot> snapshot = replica.encryption().snapshotFor(other.next);
+        Optional<LogEncryption.Snapshot> snapshot = replica.encryption().snapshotFor(progress.nextIndex);
         if (snapshot.isPresent() && receivers().noneMatch(to::equals)) {
             // The stream has ended because the receiver is no longer a member, or was given up.
             return;
         }
-        other.isAsked = true;
-        sendAppendRequest(to, called.get(), AppendRequest.forFollower(other.next, snapshot, replica));
+        progress.hasRequestInFlight = true;
+        sendAppendRequest(to, receiver.get(), AppendRequest.forFollower(progress.nextIndex, snapshot, replica));
     }
 
-    private void sendAppendRequest(MemberId to, Replica called, AppendRequest sent) {
-        all.network()
+    private void sendAppendRequest(MemberId to, Replica receiver, AppendRequest request) {
+        replicas.network()
                 .<AppendRequest.Response>call(
                         replica.manager().machine(),
-                        called.manager().machine(),
-                        reply -> called.admission()
+                        receiver.manager().machine(),
+                        reply -> receiver.admission()
                                 .onCall(
                                         replica.id().node(),
                                         () -> reply.accept(
-                                                called.onAppendRequest(replica.id().node(), sent))),
-                        response -> onAppendResponse(to, sent.term(), response),
+                                                receiver.onAppendRequest(replica.id().node(), request))),
+                        response -> onAppendResponse(to, request.term(), response),
                         _ -> replica.schedule(RESEND_DELAY, () -> {
-                            if (replica.leads(sent.term())) {
-                                progressOf(to).isAsked = false;
+                            if (replica.leads(request.term())) {
+                                progressOf(to).hasRequestInFlight = false;
                                 replicateTo(to, true);
                             }
                         }));
     }
 
-    private void onAppendResponse(MemberId by, long inTerm, AppendRequest.Response response) {
+    private void onAppendResponse(MemberId member, long inTerm, AppendRequest.Response response) {
         if (!replica.leads(inTerm)) {
             return;
         }
-        Progress other = progressOf(by);
-        other.isAsked = false;
-        other.answered = replica.now();
-        other.hasAnswered = true;
-        replica.encryption().recordCommitIndex(by, response.committed());
+        Progress progress = progressOf(member);
+        progress.hasRequestInFlight = false;
+        progress.lastResponseAt = replica.now();
+        progress.hasResponded = true;
+        replica.encryption().recordCommitIndex(member, response.committed());
         if (response.term() > replica.term()) {
             replica.becomeFollower(response.term(), Optional.empty());
             return;
         }
-        other.next = Math.min(response.matched(), replica.log().length());
+        progress.nextIndex = Math.min(response.matched(), replica.log().length());
         if (response.isSuccess()) {
-            other.matched = Math.max(other.matched, response.matched());
+            progress.matched = Math.max(progress.matched, response.matched());
             replica.leaderState().advanceCommitIndex();
         }
-        replicateTo(by, !response.isSuccess());
+        replicateTo(member, !response.isSuccess());
     }
 }

@@ -15,7 +15,7 @@ enum HostFault {
     DAEMON_KILLED,
     POWER_LOST;
 
-    private static final int SOME_PER_MILLE = 400;
+    private static final int PACKET_LOSS_PER_MILLE = 400;
 
     void apply(SimulatedSwarm swarm, SimulatedMachine machine) {
         List<SimulatedMachine> one = List.of(machine);
@@ -23,25 +23,25 @@ enum HostFault {
                 .filter(other -> !other.equals(machine))
                 .toList();
         switch (this) {
-            case ISOLATED -> dropBothWays(swarm, one, others, SimulatedNetwork.ALL);
-            case DEAF -> swarm.drop(others, one, SimulatedNetwork.ALL);
-            case MUTE -> swarm.drop(one, others, SimulatedNetwork.ALL);
+            case ISOLATED -> dropBothWays(swarm, one, others, SimulatedNetwork.TOTAL_LOSS);
+            case DEAF -> swarm.drop(others, one, SimulatedNetwork.TOTAL_LOSS);
+            case MUTE -> swarm.drop(one, others, SimulatedNetwork.TOTAL_LOSS);
             case CUT_FROM_LEADER ->
                 dropBothWays(
                         swarm,
                         one,
                         swarm.machine("leader").filter(others::contains).stream()
                                 .toList(),
-                        SimulatedNetwork.ALL);
-            case LOSES_PACKETS -> dropBothWays(swarm, one, others, SOME_PER_MILLE);
+                        SimulatedNetwork.TOTAL_LOSS);
+            case LOSES_PACKETS -> dropBothWays(swarm, one, others, PACKET_LOSS_PER_MILLE);
             case DAEMON_KILLED -> swarm.stopDaemon(machine);
             case POWER_LOST -> swarm.crash(machine);
         }
     }
 
     private static void dropBothWays(
-            SimulatedSwarm swarm, List<SimulatedMachine> these, List<SimulatedMachine> those, int perMille) {
-        swarm.drop(these, those, perMille);
-        swarm.drop(those, these, perMille);
+            SimulatedSwarm swarm, List<SimulatedMachine> firstGroup, List<SimulatedMachine> secondGroup, int perMille) {
+        swarm.drop(firstGroup, secondGroup, perMille);
+        swarm.drop(secondGroup, firstGroup, perMille);
     }
 }

@@ -10,7 +10,7 @@ import java.util.UUID;
 
 /// How simulated images behave. By default an image runs until it is stopped.
 public final class ImageBehaviour {
-    private final Map<String, Script> fates = new TreeMap<>();
+    private final Map<String, Script> scripts = new TreeMap<>();
 
     /// How one image behaves.
     public sealed interface Script {
@@ -27,32 +27,32 @@ public final class ImageBehaviour {
     }
 
     /// @param name the name without tag
-    public void configure(String name, Script fate) {
-        fates.put(name, fate);
+    public void configure(String name, Script script) {
+        scripts.put(name, script);
     }
 
     public void reset(String name) {
-        fates.remove(name);
+        scripts.remove(name);
     }
 
     /// The reason why an image is not available; empty if it is.
     ///
     /// @param reference the image's name with tag and digest, as in a task
     Optional<String> pullErrorOf(String reference) {
-        return Optional.ofNullable(fates.get(ImageNames.repository(reference)))
-                .flatMap(fate -> fate instanceof Script.PullFails(String reason) ? Optional.of(reason) : Optional.empty());
+        return Optional.ofNullable(scripts.get(ImageNames.repository(reference)))
+                .flatMap(script -> script instanceof Script.PullFails(String reason) ? Optional.of(reason) : Optional.empty());
     }
 
     /// When and how its process ends; empty if it keeps running.
     Optional<Script.Exits> exitOf(String reference) {
-        return Optional.ofNullable(fates.get(ImageNames.repository(reference)))
-                .flatMap(fate -> fate instanceof Script.Exits exits ? Optional.of(exits) : Optional.empty());
+        return Optional.ofNullable(scripts.get(ImageNames.repository(reference)))
+                .flatMap(script -> script instanceof Script.Exits exits ? Optional.of(exits) : Optional.empty());
     }
 
     /// The results of its health check; empty without one.
     Optional<Script.HealthCheck> healthOf(String reference) {
-        return Optional.ofNullable(fates.get(ImageNames.repository(reference)))
-                .flatMap(fate -> fate instanceof Script.HealthCheck checked ? Optional.of(checked) : Optional.empty());
+        return Optional.ofNullable(scripts.get(ImageNames.repository(reference)))
+                .flatMap(script -> script instanceof Script.HealthCheck checked ? Optional.of(checked) : Optional.empty());
     }
 
     /// The same digest for the same reference, and different ones for different references.

@@ -4,7 +4,7 @@ package io.panal.simulator;
 public final class InvariantViolation extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    public InvariantViolation(String what) {
-        super(what);
+    public InvariantViolation(String message) {
+        super(message);
     }
 }

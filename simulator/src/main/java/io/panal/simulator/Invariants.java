@@ -36,17 +36,17 @@ final class Invariants {
             if (change instanceof Change.Put(Stored<?> object)) {
                 if (object instanceof Task task) {
                     touched.add(task.serviceId());
-                    after.tasks().find(task.id()).ifPresent(now -> {
-                        before.tasks().find(task.id()).ifPresent(then -> checkStatesOnlyAdvance(then, now));
-                        checkAssignedNodeIsActive(before.tasks().find(task.id()), now, after);
-                        ExtensionInvariants.checkDependenciesRunFirst(before, now, after);
+                    after.tasks().find(task.id()).ifPresent(current -> {
+                        before.tasks().find(task.id()).ifPresent(previous -> checkStatesOnlyAdvance(previous, current));
+                        checkAssignedNodeIsActive(before.tasks().find(task.id()), current, after);
+                        ExtensionInvariants.checkDependenciesRunFirst(before, current, after);
                     });
                 } else if (object instanceof Service service) {
                     touched.add(service.id());
                     recordIfStartFirst(service);
                     before.services()
                             .find(service.id())
-                            .ifPresent(then -> ExtensionInvariants.checkScheduledRunIsDue(then, service));
+                            .ifPresent(previous -> ExtensionInvariants.checkScheduledRunIsDue(previous, service));
                 }
             }
         }
@@ -90,7 +90,7 @@ final class Invariants {
     private static void collectAddresses(Task.Attachment attachment, Map<Id<Network>, Set<Long>> owned) {
         for (String text : attachment.addresses()) {
             long address = Ipv4Addresses.parse(text);
-            if (address != Ipv4Addresses.NOTHING) {
+            if (address != Ipv4Addresses.INVALID) {
                 owned.computeIfAbsent(attachment.network(), _ -> new TreeSet<>())
                         .add(address);
             }
@@ -155,42 +155,42 @@ final class Invariants {
                         .isPresent();
     }
 
-    private static void checkStatesOnlyAdvance(Task then, Task now) {
-        boolean goesBack = now.status().state().compareTo(then.status().state()) < 0
-                || now.desiredState().compareTo(then.desiredState()) < 0;
+    private static void checkStatesOnlyAdvance(Task previous, Task current) {
+        boolean goesBack = current.status().state().compareTo(previous.status().state()) < 0
+                || current.desiredState().compareTo(previous.desiredState()) < 0;
         if (goesBack) {
             throw new InvariantViolation("states only advance: task %s was %s (desired %s), is %s (desired %s)"
                     .formatted(
-                            now.id(),
-                            then.status().state(),
-                            then.desiredState(),
-                            now.status().state(),
-                            now.desiredState()));
+                            current.id(),
+                            previous.status().state(),
+                            previous.desiredState(),
+                            current.status().state(),
+                            current.desiredState()));
         }
-        Optional<Id<Node>> node = then.nodeId();
-        if (node.isPresent() && !node.equals(now.nodeId())) {
+        Optional<Id<Node>> node = previous.nodeId();
+        if (node.isPresent() && !node.equals(current.nodeId())) {
             throw new InvariantViolation(
-                    "a task keeps its node: task %s was on %s, is on %s".formatted(now.id(), node.get(), now.nodeId()));
+                    "a task keeps its node: task %s was on %s, is on %s".formatted(current.id(), node.get(), current.nodeId()));
         }
     }
 
-    private static void checkAssignedNodeIsActive(Optional<Task> then, Task now, View after) {
-        boolean isGiven = now.status().state() == TaskState.ASSIGNED
-                && then.filter(Task::isAssigned).isEmpty();
-        Optional<Node> node = now.nodeId().flatMap(after.nodes()::find);
+    private static void checkAssignedNodeIsActive(Optional<Task> previous, Task current, View after) {
+        boolean isNewlyAssigned = current.status().state() == TaskState.ASSIGNED
+                && previous.filter(Task::isAssigned).isEmpty();
+        Optional<Node> node = current.nodeId().flatMap(after.nodes()::find);
         boolean isActive = node.filter(assignee -> assignee.spec().availability() == Node.Availability.ACTIVE)
                 .isPresent();
-        if (isGiven && !isActive) {
+        if (isNewlyAssigned && !isActive) {
             throw new InvariantViolation("only an active node is given tasks: task %s is given to %s"
                     .formatted(
-                            now.id(),
+                            current.id(),
                             node.map(assignee -> assignee.spec().availability() + " " + assignee.hostname())
                                     .orElse("none")));
         }
     }
 
     private void checkLiveTasksPerSlot(Id<Service> service, View view) {
-        int most = everStartFirst.contains(service) ? 2 : 1;
+        int liveTasksMax = everStartFirst.contains(service) ? 2 : 1;
         Map<String, Integer> filled = new TreeMap<>();
         for (Task task : view.tasksOf(service)) {
             if (task.isLive()) {
@@ -199,16 +199,16 @@ final class Invariants {
                         : Integer.toString(task.origin().slot());
                 // Runs of a job may overlap; each has slots of its own.
                 String slot = place + " of iteration " + task.origin().jobIteration();
-                if (filled.merge(slot, 1, Integer::sum) > most) {
+                if (filled.merge(slot, 1, Integer::sum) > liveTasksMax) {
                     throw new InvariantViolation("a slot has at most %d live tasks: service %s has more in %s"
-                            .formatted(most, service, place));
+                            .formatted(liveTasksMax, service, place));
                 }
             }
         }
     }
 
     /// Only the tasks of one slot with a volume share an address, and at most one of them is live.
-    private static void addUniqueTaskAddresses(View view, Set<String> given) {
+    private static void addUniqueTaskAddresses(View view, Set<String> allocated) {
         Set<SlotAddress> ofSlots = new LinkedHashSet<>();
         view.volumes().all().forEach(volume -> ofSlots.addAll(volume.addresses()));
         Set<String> ofLiveTasks = new TreeSet<>();
@@ -216,7 +216,7 @@ final class Invariants {
             for (Task.Attachment attachment :
                     task.isReleased() ? List.<Task.Attachment>of() : task.networksAttachments()) {
                 if (view.revisionOf(task).spec().mounts().isEmpty()) {
-                    addUniqueAddresses(attachment, given);
+                    addUniqueAddresses(attachment, allocated);
                     continue;
                 }
                 attachment
@@ -228,36 +228,36 @@ final class Invariants {
                 }
             }
         }
-        ofSlots.forEach(address -> addUniqueAddresses(address.attachment(), given));
+        ofSlots.forEach(address -> addUniqueAddresses(address.attachment(), allocated));
     }
 
     private static void checkAddressesAreUnique(View view) {
-        TreeSet<String> given = new TreeSet<>();
-        addUniqueTaskAddresses(view, given);
-        view.guests().all().forEach(guest -> addUniqueAddresses(guest.attachment(), given));
+        TreeSet<String> allocated = new TreeSet<>();
+        addUniqueTaskAddresses(view, allocated);
+        view.guests().all().forEach(guest -> addUniqueAddresses(guest.attachment(), allocated));
         for (Node node : view.nodes().all()) {
-            node.attachments().forEach(attachment -> addUniqueAddresses(attachment, given));
+            node.attachments().forEach(attachment -> addUniqueAddresses(attachment, allocated));
         }
         for (Service service : view.services().all()) {
             for (Service.VirtualIp address : service.endpoint().virtualIps()) {
                 if (!address.addr().isEmpty()) {
-                    addUnique("address", address.networkId() + " " + withoutPrefix(address.addr()), given);
+                    addUnique("address", address.networkId() + " " + withoutPrefix(address.addr()), allocated);
                 }
             }
         }
         for (Network network : view.networks().all()) {
             network.allocation().ifPresent(allocation -> {
-                addUnique("VXLAN id", "vxlan " + allocation.vxlanId(), given);
+                addUnique("VXLAN id", "vxlan " + allocation.vxlanId(), allocated);
                 if (!network.departing()) {
-                    allocation.subnets().forEach(subnet -> addUnique("subnet", subnet.subnet(), given));
+                    allocation.subnets().forEach(subnet -> addUnique("subnet", subnet.subnet(), allocated));
                 }
             });
         }
     }
 
-    private static void addUniqueAddresses(Task.Attachment attachment, Set<String> given) {
+    private static void addUniqueAddresses(Task.Attachment attachment, Set<String> allocated) {
         for (String address : attachment.addresses()) {
-            addUnique("address", attachment.network() + " " + withoutPrefix(address), given);
+            addUnique("address", attachment.network() + " " + withoutPrefix(address), allocated);
         }
     }
 
@@ -267,11 +267,11 @@ final class Invariants {
     }
 
     private static void checkPortsAreUnique(View view) {
-        TreeSet<String> given = new TreeSet<>();
+        TreeSet<String> allocated = new TreeSet<>();
         for (Service service : view.services().all()) {
             for (PortConfig port : service.endpoint().ports()) {
                 if (port.publishMode() == PortConfig.PublishMode.INGRESS) {
-                    addUnique("published port", port.protocol() + " " + port.publishedPort() + bindAddressSuffix(port), given);
+                    addUnique("published port", port.protocol() + " " + port.publishedPort() + bindAddressSuffix(port), allocated);
                 }
             }
         }
@@ -281,7 +281,7 @@ final class Invariants {
                 for (PortConfig port : view.revisionOf(task).hostPorts()) {
                     if (port.publishedPort() != 0) {
                         String place = task.nodeId().map(Id::value).orElse("");
-                        addUnique("host port", place + " " + port.protocol() + " " + port.publishedPort() + bindAddressSuffix(port), given);
+                        addUnique("host port", place + " " + port.protocol() + " " + port.publishedPort() + bindAddressSuffix(port), allocated);
                     }
                 }
             }
@@ -292,9 +292,9 @@ final class Invariants {
         return port.address().isEmpty() ? "" : " on " + port.address();
     }
 
-    private static void addUnique(String what, String value, Set<String> given) {
-        if (!given.add(value)) {
-            throw new InvariantViolation("no %s is given twice: %s is".formatted(what, value));
+    private static void addUnique(String resourceKind, String value, Set<String> allocated) {
+        if (!allocated.add(value)) {
+            throw new InvariantViolation("no %s is given twice: %s is".formatted(resourceKind, value));
         }
     }
 }

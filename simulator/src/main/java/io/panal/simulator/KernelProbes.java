@@ -11,14 +11,14 @@ import java.util.TreeMap;
 /// The kernels of all hosts with a connection to one manager. Every second the manager asks them, and they answer
 /// while they have power and a network, whatever their daemon does.
 final class KernelProbes {
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
     private static final Duration QUIET_PERIOD = Duration.ofMillis(2_500);
     /// After this silence the manager closes the connection.
     private static final Duration CLOSE_AFTER = Duration.ofSeconds(15);
 
     private final SimulatedSwarm swarm;
     private final SimulatedManagerRole manager;
-    private final Map<Id<Node>, Instant> answered = new TreeMap<>();
+    private final Map<Id<Node>, Instant> lastResponseAt = new TreeMap<>();
 
     KernelProbes(SimulatedSwarm swarm, SimulatedManagerRole manager) {
         this.swarm = swarm;
@@ -30,26 +30,26 @@ final class KernelProbes {
         swarm.machines().stream()
                 .filter(machine -> !machine.equals(manager.machine()))
                 .forEach(machine -> probe(machine, now));
-        answered.values().removeIf(at -> at.plus(CLOSE_AFTER).isBefore(now));
+        lastResponseAt.values().removeIf(at -> at.plus(CLOSE_AFTER).isBefore(now));
         if (manager.isLeading()
-                && answered.values().stream()
+                && lastResponseAt.values().stream()
                         .anyMatch(at -> !at.plus(QUIET_PERIOD).isAfter(now))) {
             Map<Id<Node>, Duration> ago = new TreeMap<>();
-            answered.forEach((node, at) -> ago.put(node, Duration.between(at, now)));
+            lastResponseAt.forEach((node, at) -> ago.put(node, Duration.between(at, now)));
             manager.onEvent(new ManagerEvent.KernelsAnswered(ago));
         }
-        swarm.world().schedule(PAUSE, this::probePeriodically);
+        swarm.world().schedule(PROBE_INTERVAL, this::probePeriodically);
     }
 
     private void probe(SimulatedMachine machine, Instant now) {
         if (!manager.machine().isUp()) {
-            answered.clear();
+            lastResponseAt.clear();
         } else if (swarm.network().isHostReachable(manager.machine(), machine)) {
             if (isConnected(machine)) {
-                answered.put(machine.id(), now);
+                lastResponseAt.put(machine.id(), now);
             } else {
                 // The daemon has ended or uses another manager; its kernel has closed the connection.
-                answered.remove(machine.id());
+                lastResponseAt.remove(machine.id());
             }
         }
     }

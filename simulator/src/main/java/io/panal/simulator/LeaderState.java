@@ -22,23 +22,23 @@ import java.util.stream.Collectors;
 
 /// A manager's work as leader of the log: it writes entries, and commits those that a majority has.
 final class LeaderState {
-    private static final Duration HEARTBEAT = Duration.ofMillis(2_500);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(2_500);
     private static final Duration ROLL_CALL_TIMEOUT = Duration.ofSeconds(4);
 
-    private final RaftGroup all;
+    private final RaftGroup replicas;
     private final Replica replica;
     private final Followers followers;
-    private final Reconfiguration replacement;
-    private final CommitCallbacks awaited = new CommitCallbacks();
-    private Instant beat = World.BEGINNING;
-    private int first;
+    private final Reconfiguration reconfiguration;
+    private final CommitCallbacks callbacks = new CommitCallbacks();
+    private Instant lastHeartbeatAt = World.BEGINNING;
+    private int firstIndexOfTerm;
     private boolean isReady;
 
-    LeaderState(RaftGroup all, Replica replica) {
-        this.all = all;
+    LeaderState(RaftGroup replicas, Replica replica) {
+        this.replicas = replicas;
         this.replica = replica;
-        this.replacement = new Reconfiguration(all, replica);
-        this.followers = new Followers(all, replica);
+        this.reconfiguration = new Reconfiguration(replicas, replica);
+        this.followers = new Followers(replicas, replica);
     }
 
     Followers followers() {
@@ -46,7 +46,7 @@ final class LeaderState {
     }
 
     Reconfiguration reconfiguration() {
-        return replacement;
+        return reconfiguration;
     }
 
     /// Whether it has applied all entries of former leaders.
@@ -56,10 +56,10 @@ final class LeaderState {
 
     void beginTerm() {
         followers.clear();
-        first = replica.log().length();
+        firstIndexOfTerm = replica.log().length();
         // A change of members that a former leader began ends with its leadership, as in Ratis.
         append(replica.log().members());
-        beat = replica.now();
+        lastHeartbeatAt = replica.now();
         followers.replicate(true);
     }
 
@@ -68,16 +68,16 @@ final class LeaderState {
         isReady = false;
         replica.manager().onLeadershipLost();
         followers.clear();
-        awaited.onLeadershipLost();
-        replacement.onLeadershipLost(next);
+        callbacks.onLeadershipLost();
+        reconfiguration.onLeadershipLost(next);
     }
 
     /// The process has ended, so no callback runs.
     void clear() {
         isReady = false;
-        awaited.clear();
+        callbacks.clear();
         followers.clear();
-        replacement.clear();
+        reconfiguration.clear();
     }
 
     /// @return false if it has lost the majority
@@ -85,20 +85,20 @@ final class LeaderState {
         if (!replica.isMajority(member -> member.equals(replica.id()) || followers.isResponsive(member))) {
             return false;
         }
-        if (!beat.plus(HEARTBEAT).isAfter(replica.now())) {
-            beat = replica.now();
+        if (!lastHeartbeatAt.plus(HEARTBEAT_INTERVAL).isAfter(replica.now())) {
+            lastHeartbeatAt = replica.now();
             followers.replicate(true);
         }
         return true;
     }
 
     void append(RaftEntry.Content content) {
-        boolean isOwn = isReady && !(content instanceof RaftEntry.Content.Members);
+        boolean isEncrypted = isReady && !(content instanceof RaftEntry.Content.Members);
         replica.log()
                 .add(new RaftEntry(
                         replica.term(),
                         content,
-                        isOwn ? Optional.of(replica.encryption().keys().currentKeyTag()) : Optional.empty()));
+                        isEncrypted ? Optional.of(replica.encryption().keys().currentKeyTag()) : Optional.empty()));
         int written = replica.log().length();
         long inTerm = replica.term();
         replica.afterFsync(() -> {
@@ -126,15 +126,15 @@ final class LeaderState {
 
     /// An entry with members was applied.
     void onMembershipApplied(RaftEntry.Content.Members members) {
-        replacement.onMembershipApplied(members);
+        reconfiguration.onMembershipApplied(members);
     }
 
     void onApplied(int length) {
-        awaited.onApplied(length);
+        callbacks.onApplied(length);
     }
 
     void becomeReadyIfCaughtUp() {
-        if (replica.role() == Role.LEADER && !isReady && replica.log().applied() > first) {
+        if (replica.role() == Role.LEADER && !isReady && replica.log().applied() > firstIndexOfTerm) {
             isReady = true;
             replica.manager().onLeadershipGained(replica.term());
         }
@@ -148,7 +148,7 @@ final class LeaderState {
             lost.run();
             return;
         }
-        awaited.add(
+        callbacks.add(
                 replica.log().length() + 1,
                 () -> manager.onEvent(new ManagerEvent.Committed(number, manager.view())),
                 lost);
@@ -157,19 +157,19 @@ final class LeaderState {
 
     /// Replaces the data keys.
     ///
-    /// @param over runs when this is done, or the leadership is lost
-    void propose(RaftEntry.Content.Keys step, Runnable over) {
-        awaited.add(replica.log().length() + 1, over, over);
+    /// @param callback runs when this is done, or the leadership is lost
+    void propose(RaftEntry.Content.Keys step, Runnable callback) {
+        callbacks.add(replica.log().length() + 1, callback, callback);
         append(step);
     }
 
-    /// @param answered gets whether this manager still leads, with everything that was acknowledged before
-    void confirmLeadership(Consumer<Boolean> answered) {
+    /// @param callback gets whether this manager still leads, with everything that was acknowledged before
+    void confirmLeadership(Consumer<Boolean> callback) {
         if (!isReady) {
-            answered.accept(false);
+            callback.accept(false);
             return;
         }
-        awaited.add(replica.log().length() + 1, () -> answered.accept(true), () -> answered.accept(false));
+        callbacks.add(replica.log().length() + 1, () -> callback.accept(true), () -> callback.accept(false));
         append(new RaftEntry.Content.NoOp());
     }
 
@@ -179,11 +179,11 @@ final class LeaderState {
                 .filter(member -> !member.equals(replica.id()) && isEligible.test(member.node()))
                 .max((one, other) -> Integer.compare(followers.matchIndex(one), followers.matchIndex(other)))
                 .map(MemberId::node)
-                .flatMap(all::of)
-                .filter(next -> all.network()
+                .flatMap(replicas::of)
+                .filter(next -> replicas.network()
                         .reaches(replica.manager().machine(), next.manager().machine()))
-                .ifPresent(next -> all.world()
-                        .schedule(all.network().randomDelay(), () -> next.candidate().startElection(true)));
+                .ifPresent(next -> replicas.world()
+                        .schedule(replicas.network().randomDelay(), () -> next.candidate().startElection(true)));
     }
 
     Voters voters() {
@@ -196,11 +196,11 @@ final class LeaderState {
                 1,
                 members,
                 memberNodesMatching(member -> member.equals(replica.id()) || followers.isReachable(member)),
-                replica.log().isMembershipStable() && replacement.staged().isEmpty());
+                replica.log().isMembershipStable() && reconfiguration.staged().isEmpty());
     }
 
-    private Set<Id<Node>> memberNodesMatching(Predicate<MemberId> counts) {
-        return replica.members().stream().filter(counts).map(MemberId::node).collect(Collectors.toSet());
+    private Set<Id<Node>> memberNodesMatching(Predicate<MemberId> filter) {
+        return replica.members().stream().filter(filter).map(MemberId::node).collect(Collectors.toSet());
     }
 
     void executeMembershipEffect(ManagerEffect.OfMembers order) {
@@ -212,8 +212,8 @@ final class LeaderState {
                 awaitRollCall(members, replica.log().length(), replica.now().plus(ROLL_CALL_TIMEOUT));
             }
             case ManagerEffect.AddMember add ->
-                replacement.execute(MembershipChange.forAddition(MemberId.parse(add.member())), ended);
-            case ManagerEffect.RemoveMember(Id<Node> node) -> replacement.execute(MembershipChange.forRemoval(node), ended);
+                reconfiguration.execute(MembershipChange.forAddition(MemberId.parse(add.member())), ended);
+            case ManagerEffect.RemoveMember(Id<Node> node) -> reconfiguration.execute(MembershipChange.forRemoval(node), ended);
             case ManagerEffect.HandOver(Id<Node> to) -> {
                 handOver(to::equals);
                 respond(new ManagerEvent.ChangeEnded(false));

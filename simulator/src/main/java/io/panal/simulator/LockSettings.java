@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// The settings of `docker swarm unlock-key --rotate` and `docker swarm update --autolock`.
 final class LockSettings {
-    private static final Cluster.JoinTokens AS_THEY_ARE = new Cluster.JoinTokens("", "");
+    private static final Cluster.JoinTokens UNCHANGED_TOKENS = new Cluster.JoinTokens("", "");
 
     private LockSettings() {}
 
@@ -24,6 +24,6 @@ final class LockSettings {
                         spec.caConfig(),
                         spec.taskDefaults(),
                         new Cluster.EncryptionConfig(key.isPresent())),
-                new Command.FreshKeys(AS_THEY_ARE, Optional.empty(), key));
+                new Command.FreshKeys(UNCHANGED_TOKENS, Optional.empty(), key));
     }
 }

@@ -17,22 +17,22 @@ final class LogEncryption {
     /// Much less than in the daemon, so that many members get a snapshot.
     private static final int SNAPSHOT_ENTRIES = 60;
 
-    private static final int KEPT_FOR_SLOW_FOLLOWERS = 20;
+    private static final int ENTRIES_KEPT_FOR_SLOW_FOLLOWERS = 20;
 
     private final Replica replica;
     private ManagerKeys keys = ManagerKeys.NONE;
     private Snapshot snapshot = new Snapshot(List.of(), 0, ManagerKeys.NONE, Optional.empty());
     /// Entries before this one exist only in the snapshot.
-    private int purged;
+    private int purgedLength;
     /// After this entry, old keys must not open anything.
     private int settledAt;
     /// Members that have committed this many entries know the newest key.
     private int knownAt;
 
-    private final Map<MemberId, Integer> commits = new TreeMap<>();
-    private long desired;
-    private boolean isUnderway;
-    private Instant looked = World.BEGINNING;
+    private final Map<MemberId, Integer> committedByMember = new TreeMap<>();
+    private long desiredKeyPurpose;
+    private boolean isStepInFlight;
+    private Instant lastRotationCheckAt = World.BEGINNING;
 
     /// Replaces the first entries.
     ///
@@ -58,85 +58,85 @@ final class LogEncryption {
     }
 
     /// The keys that a joining member gets, or those of a new log.
-    void addKeys(ManagerKeys told) {
-        keys = keys.merge(told);
+    void addKeys(ManagerKeys receivedKeys) {
+        keys = keys.merge(receivedKeys);
     }
 
     /// The daemon starts with what is on its disk.
     void onDaemonStart() {
-        commits.clear();
-        desired = 0;
-        isUnderway = false;
+        committedByMember.clear();
+        desiredKeyPurpose = 0;
+        isStepInFlight = false;
         snapshot.seal().ifPresent(seal -> requireKey(seal, "the snapshot on its own disk"));
     }
 
     /// @throws InvariantViolation if this member does not have the key
-    void requireKey(ManagerKeys.KeyTag seal, String what) {
+    void requireKey(ManagerKeys.KeyTag seal, String description) {
         if (!keys.canDecrypt(seal)) {
             throw new InvariantViolation("a manager can read everything that it gets: %s lacks data key %d of %s"
-                    .formatted(replica.manager().machine(), seal.number(), what));
+                    .formatted(replica.manager().machine(), seal.number(), description));
         }
     }
 
-    /// @param place the number of entries including this one
-    void apply(RaftEntry.Content.Keys change, int place) {
+    /// @param length the number of entries including this one
+    void apply(RaftEntry.Content.Keys change, int length) {
         keys = keys.withStep(change.step(), change.secret());
         switch (change.step()) {
-            case KeyRotation.Step.Know _ -> knownAt = place;
+            case KeyRotation.Step.Know _ -> knownAt = length;
             case KeyRotation.Step.Use _ -> {}
-            case KeyRotation.Step.Settle _ -> settledAt = place;
+            case KeyRotation.Step.Settle _ -> settledAt = length;
         }
     }
 
     /// @param skipped entries that this member has but has not applied; they may contain the snapshot's key
-    void install(Snapshot given, List<RaftEntry> skipped) {
+    void install(Snapshot leaderSnapshot, List<RaftEntry> skipped) {
         ManagerKeys before = keys;
         for (RaftEntry entry : skipped) {
             if (entry.content() instanceof RaftEntry.Content.Keys(KeyRotation.Step.Know step, long secret)) {
                 keys = keys.withStep(step, secret);
             }
         }
-        given.seal().ifPresent(seal -> requireKey(seal, "a snapshot of %d entries".formatted(given.length())));
-        keys = before.merge(given.keys());
-        knownAt = given.length();
-        snapshot = given;
-        purged = given.length();
+        leaderSnapshot.seal().ifPresent(seal -> requireKey(seal, "a snapshot of %d entries".formatted(leaderSnapshot.length())));
+        keys = before.merge(leaderSnapshot.keys());
+        knownAt = leaderSnapshot.length();
+        snapshot = leaderSnapshot;
+        purgedLength = leaderSnapshot.length();
     }
 
     /// The snapshot for a member with this many entries; empty if the log still contains the next one.
     Optional<Snapshot> snapshotFor(int length) {
-        return length < purged ? Optional.of(snapshot) : Optional.empty();
+        return length < purgedLength ? Optional.of(snapshot) : Optional.empty();
     }
 
     void recordCommitIndex(MemberId member, int length) {
-        commits.merge(member, length, Math::max);
+        committedByMember.merge(member, length, Math::max);
     }
 
     void tick(int applied, int batches) {
         if (settledAt > snapshot.length()) {
             takeSnapshot(applied, batches, applied);
         } else if (applied - snapshot.length() >= SNAPSHOT_ENTRIES) {
-            takeSnapshot(applied, batches, applied - KEPT_FOR_SLOW_FOLLOWERS);
+            takeSnapshot(applied, batches, applied - ENTRIES_KEPT_FOR_SLOW_FOLLOWERS);
         }
-        if (!looked.plus(POLL_INTERVAL).isAfter(replica.now())) {
-            looked = replica.now();
+        if (!lastRotationCheckAt.plus(POLL_INTERVAL).isAfter(replica.now())) {
+            lastRotationCheckAt = replica.now();
             proposeNextRotationStep();
         }
     }
 
     private void takeSnapshot(int applied, int batches, int purgedUntil) {
         snapshot = new Snapshot(replica.log().between(0, applied), batches, keys, Optional.of(keys.currentKeyTag()));
-        purged = Math.max(purged, purgedUntil);
+        purgedLength = Math.max(purgedLength, purgedUntil);
     }
 
     private void proposeNextRotationStep() {
-        long known = desired;
+        long known = desiredKeyPurpose;
         // The member learns the state's new settings a moment later.
-        desired = currentKeyPurpose();
-        if (replica.isReady() && !isUnderway) {
+        desiredKeyPurpose = currentKeyPurpose();
+        if (replica.isReady() && !isStepInFlight) {
             KeyRotation.next(keys.toRotationState(isNewestKeyKnownToAll()), known).ifPresent(step -> {
-                isUnderway = true;
-                replica.leaderState().propose(new RaftEntry.Content.Keys(step, replica.randomLong()), () -> isUnderway = false);
+                isStepInFlight = true;
+                replica.leaderState().propose(new RaftEntry.Content.Keys(step, replica.randomLong()), () -> isStepInFlight = false);
             });
         }
     }
@@ -153,7 +153,7 @@ final class LogEncryption {
     private boolean isNewestKeyKnownToAll() {
         return KeyRotation.mayJoin(replica.leaderState().reconfiguration().joinerNewestKey(), keys.newest())
                 && replica.members().stream()
-                        .allMatch(member -> member.equals(replica.id()) || commits.getOrDefault(member, -1) >= knownAt);
+                        .allMatch(member -> member.equals(replica.id()) || committedByMember.getOrDefault(member, -1) >= knownAt);
     }
 
     /// Whether old keys can no longer open anything on this disk, as the swarm wants.
@@ -163,7 +163,7 @@ final class LogEncryption {
                 && keys.settled() == keys.used()
                 && (purpose == 0 || keys.toRotationState(true).purpose() == purpose)
                 && snapshot.seal().stream().allMatch(seal -> seal.number() >= keys.settled())
-                && replica.log().between(purged, replica.log().length()).stream()
+                && replica.log().between(purgedLength, replica.log().length()).stream()
                         .flatMap(entry -> entry.seal().stream())
                         .allMatch(seal -> seal.number() >= keys.settled());
     }

@@ -8,9 +8,9 @@ import java.util.Optional;
 
 /// Faults of a minority of followers never disturb the majority: its leader stays, in the same term, and answers.
 final class MajorityInvariant {
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
     /// Longer than every timeout that a fault may have started.
-    private static final Duration AFTERMATH = Duration.ofSeconds(15);
+    private static final Duration SETTLE_TIME = Duration.ofSeconds(15);
 
     private final SimulatedSwarm swarm;
     private final SimulatedManagerRole leader;
@@ -40,19 +40,19 @@ final class MajorityInvariant {
     /// Lets the present faults last, ends them, and waits for their consequences.
     ///
     /// @throws InvariantViolation if the leader changes or does not answer
-    void checkDuringAndAfterFaults(Duration faults) {
-        swarm.world().advance(faults);
+    void checkDuringAndAfterFaults(Duration faultDuration) {
+        swarm.world().advance(faultDuration);
         check();
         swarm.heal();
         swarm.machines().stream().filter(machine -> !machine.isUp()).forEach(swarm::restart);
-        swarm.world().advance(AFTERMATH);
+        swarm.world().advance(SETTLE_TIME);
         check();
     }
 
     private void check() {
         List<Response> responses = new ArrayList<>();
-        swarm.read(leader, TIMEOUT, responses::add);
-        boolean _ = swarm.world().runUntil(() -> !responses.isEmpty(), TIMEOUT);
+        swarm.read(leader, READ_TIMEOUT, responses::add);
+        boolean _ = swarm.world().runUntil(() -> !responses.isEmpty(), READ_TIMEOUT);
         if (!swarm.log().leader().equals(Optional.of(leader))
                 || leader.term() != term
                 || responses.stream().noneMatch(Response.Done.class::isInstance)) {

@@ -16,51 +16,51 @@ final class PendingRequest {
 
     private final SimulatedSwarm swarm;
     private final World world;
-    private final SimulatedManagerRole by;
-    private final int life;
+    private final SimulatedManagerRole requester;
+    private final int incarnation;
     private final LeaderRequest request;
-    private final Consumer<Response> answered;
+    private final Consumer<Response> callback;
     /// The number of the current effect. Results of earlier effects are ignored.
     private int step;
 
     private PendingRequest(
-            SimulatedSwarm swarm, SimulatedManagerRole by, LeaderRequest request, Consumer<Response> answered) {
+            SimulatedSwarm swarm, SimulatedManagerRole requester, LeaderRequest request, Consumer<Response> callback) {
         this.swarm = swarm;
         this.world = swarm.world();
-        this.by = by;
-        this.life = by.machine().incarnation();
+        this.requester = requester;
+        this.incarnation = requester.machine().incarnation();
         this.request = request;
-        this.answered = answered;
+        this.callback = callback;
     }
 
-    /// @param answered gets the answer, or is never called if the manager dies
+    /// @param callback gets the answer, or is never called if the manager dies
     static void begin(
-            SimulatedSwarm swarm, SimulatedManagerRole by, LeaderRequest request, Consumer<Response> answered) {
-        new PendingRequest(swarm, by, request, answered).onEvent(0, new LeaderRequest.Begun());
+            SimulatedSwarm swarm, SimulatedManagerRole requester, LeaderRequest request, Consumer<Response> callback) {
+        new PendingRequest(swarm, requester, request, callback).onEvent(0, new LeaderRequest.Begun());
     }
 
     private void onEvent(int ofStep, LeaderRequest.Event event) {
-        if (ofStep != step || !by.machine().isRunningIncarnation(life)) {
+        if (ofStep != step || !requester.machine().isRunningIncarnation(incarnation)) {
             return;
         }
         step++;
-        int now = step;
+        int currentStep = step;
         switch (request.on(event, world.now()).getFirst()) {
-            case LeaderRequest.SendToLeader(Optional<Command> command) -> sendToLeader(now, command);
+            case LeaderRequest.SendToLeader(Optional<Command> command) -> sendToLeader(currentStep, command);
             case LeaderRequest.AwaitView(long version, Instant until) ->
-                await(now, () -> by.view().version() >= version, until, () -> new LeaderRequest.ViewWaitEnded(by.view()));
+                await(currentStep, () -> requester.view().version() >= version, until, () -> new LeaderRequest.ViewWaitEnded(requester.view()));
             case LeaderRequest.AwaitLeader(Instant until) -> {
-                Optional<SimulatedManagerRole> known = swarm.log().leaderSeenBy(by);
-                await(now, () -> !swarm.log().leaderSeenBy(by).equals(known), until, LeaderRequest.LeaderWaitEnded::new);
+                Optional<SimulatedManagerRole> known = swarm.log().leaderSeenBy(requester);
+                await(currentStep, () -> !swarm.log().leaderSeenBy(requester).equals(known), until, LeaderRequest.LeaderWaitEnded::new);
             }
-            case LeaderRequest.End(Response response) -> answered.accept(response);
+            case LeaderRequest.End(Response response) -> callback.accept(response);
         }
     }
 
     private void await(int ofStep, BooleanSupplier condition, Instant until, Supplier<LeaderRequest.Event> event) {
         if (condition.getAsBoolean() || !until.isAfter(world.now())) {
             onEvent(ofStep, event.get());
-        } else if (ofStep == step && by.machine().isRunningIncarnation(life)) {
+        } else if (ofStep == step && requester.machine().isRunningIncarnation(incarnation)) {
             Duration left = Duration.between(world.now(), until);
             world.schedule(
                     left.compareTo(POLL_INTERVAL) < 0 ? left : POLL_INTERVAL,
@@ -69,15 +69,15 @@ final class PendingRequest {
     }
 
     private void sendToLeader(int ofStep, Optional<Command> command) {
-        Optional<SimulatedManagerRole> leader = swarm.log().leaderSeenBy(by);
-        if (by.isLeading()) {
-            respond(by, command, event -> onEvent(ofStep, event));
-        } else if (leader.isEmpty() || leader.get().equals(by)) {
+        Optional<SimulatedManagerRole> leader = swarm.log().leaderSeenBy(requester);
+        if (requester.isLeading()) {
+            respond(requester, command, event -> onEvent(ofStep, event));
+        } else if (leader.isEmpty() || leader.get().equals(requester)) {
             onEvent(ofStep, new LeaderRequest.LeaderNotReached(leader.isPresent()));
         } else {
             swarm.network()
                     .<LeaderRequest.Event>call(
-                            by.machine(),
+                            requester.machine(),
                             leader.get().machine(),
                             reply -> respond(leader.get(), command, reply),
                             event -> onEvent(ofStep, event),

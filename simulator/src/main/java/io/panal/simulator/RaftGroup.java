@@ -23,8 +23,8 @@ final class RaftGroup extends SimulatedLog {
     private final World world;
     private final SimulatedNetwork network;
     private final Map<Id<Node>, Replica> replicas = new TreeMap<>();
-    private int lives;
-    private int namedAt;
+    private int createdCount;
+    private int committedMembersIndex;
     private List<MemberId> committedMembers = List.of();
 
     RaftGroup(World world, SimulatedNetwork network) {
@@ -55,7 +55,7 @@ final class RaftGroup extends SimulatedLog {
     }
 
     @Override
-    void setFaultFree(boolean isSo) {
+    void setFaultFree(boolean faultFree) {
         // Only hosts and network cause delays.
     }
 
@@ -69,10 +69,10 @@ final class RaftGroup extends SimulatedLog {
     }
 
     @Override
-    Optional<SimulatedManagerRole> leaderSeenBy(SimulatedManagerRole asked) {
-        return asked.isLeading()
-                ? Optional.of(asked)
-                : of(asked.machine().id())
+    Optional<SimulatedManagerRole> leaderSeenBy(SimulatedManagerRole observer) {
+        return observer.isLeading()
+                ? Optional.of(observer)
+                : of(observer.machine().id())
                         .flatMap(Replica::leader)
                         .flatMap(this::of)
                         .map(Replica::manager);
@@ -96,18 +96,18 @@ final class RaftGroup extends SimulatedLog {
 
     /// Creates a closed copy under a new name. The first one begins alone; a leader adds the others.
     Replica create(SimulatedManagerRole manager) {
-        lives++;
-        MemberId id = new MemberId(manager.machine().id(), Integer.toString(lives));
-        Replica created = new Replica(this, manager, id, lives == 1 ? List.of(id) : List.of());
+        createdCount++;
+        MemberId id = new MemberId(manager.machine().id(), Integer.toString(createdCount));
+        Replica created = new Replica(this, manager, id, createdCount == 1 ? List.of(id) : List.of());
         replicas.put(id.node(), created);
         return created;
     }
 
     /// A member has applied an entry that names the members.
-    void onMembershipApplied(int length, RaftEntry.Content.Members named) {
-        if (length > namedAt) {
-            namedAt = length;
-            committedMembers = named.all();
+    void onMembershipApplied(int length, RaftEntry.Content.Members membership) {
+        if (length > committedMembersIndex) {
+            committedMembersIndex = length;
+            committedMembers = membership.all();
         }
     }
 
@@ -146,14 +146,14 @@ final class RaftGroup extends SimulatedLog {
     }
 
     @Override
-    void propose(SimulatedManagerRole by, long inTerm, long number, Batch changes) {
-        of(by.machine().id()).ifPresent(replica -> replica.leaderState().propose(inTerm, number, changes));
+    void propose(SimulatedManagerRole proposer, long inTerm, long number, Batch changes) {
+        of(proposer.machine().id()).ifPresent(replica -> replica.leaderState().propose(inTerm, number, changes));
     }
 
     @Override
-    void confirmLeadership(SimulatedManagerRole leader, Consumer<Boolean> answered) {
+    void confirmLeadership(SimulatedManagerRole leader, Consumer<Boolean> callback) {
         of(leader.machine().id())
-                .ifPresentOrElse(replica -> replica.leaderState().confirmLeadership(answered), () -> answered.accept(false));
+                .ifPresentOrElse(replica -> replica.leaderState().confirmLeadership(callback), () -> callback.accept(false));
     }
 
     /// The others notice that its connections end.

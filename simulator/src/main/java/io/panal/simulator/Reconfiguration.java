@@ -15,23 +15,23 @@ import java.util.function.Consumer;
 /// How a leader replaces members of the log: one change at a time, and a new member counts only when it has the
 /// log.
 final class Reconfiguration {
-    private static final Duration LONGEST_STAGING = Replica.LONGEST_SILENCE.multipliedBy(3);
-    private static final MembershipChange.Failed ANOTHER = new MembershipChange.Failed("another change is under way");
+    private static final Duration CATCH_UP_TIMEOUT = Replica.ELECTION_TIMEOUT_MAX.multipliedBy(3);
+    private static final MembershipChange.Failed CHANGE_IN_PROGRESS = new MembershipChange.Failed("another change is under way");
 
-    private final RaftGroup all;
+    private final RaftGroup replicas;
     private final Replica replica;
     /// The future members, while they receive the log.
     private List<MemberId> staged = List.of();
 
     private Instant stagedUntil = World.BEGINNING;
     /// The newest data key that the joining node had been told of before.
-    private int joinerKnows;
+    private int joinerNewestKey;
 
     /// The callback for the change in progress.
-    private Optional<Consumer<MembershipChange.Event>> asker = Optional.empty();
+    private Optional<Consumer<MembershipChange.Event>> pendingCallback = Optional.empty();
 
-    Reconfiguration(RaftGroup all, Replica replica) {
-        this.all = all;
+    Reconfiguration(RaftGroup replicas, Replica replica) {
+        this.replicas = replicas;
         this.replica = replica;
     }
 
@@ -41,12 +41,12 @@ final class Reconfiguration {
 
     /// The newest data key that the joining node knows.
     int joinerNewestKey() {
-        return staged.isEmpty() ? Integer.MAX_VALUE : joinerKnows;
+        return staged.isEmpty() ? Integer.MAX_VALUE : joinerNewestKey;
     }
 
     void clear() {
         staged = List.of();
-        asker = Optional.empty();
+        pendingCallback = Optional.empty();
     }
 
     /// The leadership is lost.
@@ -75,19 +75,19 @@ final class Reconfiguration {
         if (replica.log().isMembershipStable()) {
             return new MembershipChange.MembersListed(replica.members());
         }
-        return replica.role() == Role.LEADER ? ANOTHER : new MembershipChange.NotLeader(replica.leader());
+        return replica.role() == Role.LEADER ? CHANGE_IN_PROGRESS : new MembershipChange.NotLeader(replica.leader());
     }
 
-    private void replaceMembers(List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> told) {
+    private void replaceMembers(List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> callback) {
         if (!replica.leaderState().isReady()) {
-            told.accept(new MembershipChange.NotLeader(replica.leader()));
+            callback.accept(new MembershipChange.NotLeader(replica.leader()));
         } else if (!replica.log().isMembershipStable() || !replica.members().equals(present)) {
-            told.accept(ANOTHER);
+            callback.accept(CHANGE_IN_PROGRESS);
         } else if (desired.stream().anyMatch(member -> !present.contains(member) && !isCaughtUp(member))) {
-            stage(present, desired, told);
+            stage(present, desired, callback);
         } else {
             staged = List.of();
-            asker = Optional.of(told);
+            pendingCallback = Optional.of(callback);
             replica.leaderState().append(new RaftEntry.Content.Members(desired, present));
         }
     }
@@ -97,12 +97,12 @@ final class Reconfiguration {
                 >= replica.log().committed();
     }
 
-    private void stage(List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> told) {
+    private void stage(List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> callback) {
         if (!staged.equals(desired)) {
-            stagedUntil = replica.now().plus(LONGEST_STAGING);
-            joinerKnows = newestKeyOf(desired);
-            if (!KeyRotation.mayJoin(joinerKnows, replica.encryption().keys().newest())) {
-                told.accept(new MembershipChange.KeyMissing());
+            stagedUntil = replica.now().plus(CATCH_UP_TIMEOUT);
+            joinerNewestKey = newestKeyOf(desired);
+            if (!KeyRotation.mayJoin(joinerNewestKey, replica.encryption().keys().newest())) {
+                callback.accept(new MembershipChange.KeyMissing());
                 return;
             }
         }
@@ -111,9 +111,9 @@ final class Reconfiguration {
         long inTerm = replica.term();
         replica.schedule(Replica.TICK, () -> {
             if (replica.term() == inTerm && staged.equals(desired)) {
-                replaceMembers(present, desired, told);
+                replaceMembers(present, desired, callback);
             } else {
-                told.accept(new MembershipChange.Failed("it was given up"));
+                callback.accept(new MembershipChange.Failed("it was given up"));
             }
         });
     }
@@ -122,7 +122,7 @@ final class Reconfiguration {
     private int newestKeyOf(List<MemberId> joining) {
         return joining.stream()
                 .filter(member -> !replica.members().contains(member))
-                .flatMap(member -> all.of(member.node()).stream())
+                .flatMap(member -> replicas.of(member.node()).stream())
                 .mapToInt(joiner -> joiner.encryption().keys().newest())
                 .min()
                 .orElse(Integer.MAX_VALUE);
@@ -130,18 +130,18 @@ final class Reconfiguration {
 
     /// A change has two entries. After the second, former members no longer count, and the requester gets its
     /// answer.
-    void onMembershipApplied(RaftEntry.Content.Members named) {
-        if (named.previous().isEmpty()) {
+    void onMembershipApplied(RaftEntry.Content.Members membership) {
+        if (membership.previous().isEmpty()) {
             respond(new MembershipChange.Done());
         } else if (replica.role() == Role.LEADER
                 && replica.log().applied() == replica.log().indexOfMembers() + 1) {
-            replica.leaderState().append(new RaftEntry.Content.Members(named.members(), List.of()));
+            replica.leaderState().append(new RaftEntry.Content.Members(membership.members(), List.of()));
         }
     }
 
     private void respond(MembershipChange.Event outcome) {
-        Optional<Consumer<MembershipChange.Event>> told = asker;
-        asker = Optional.empty();
-        told.ifPresent(asked -> asked.accept(outcome));
+        Optional<Consumer<MembershipChange.Event>> pending = pendingCallback;
+        pendingCallback = Optional.empty();
+        pending.ifPresent(callback -> callback.accept(outcome));
     }
 }

@@ -17,25 +17,25 @@ import java.util.function.Predicate;
 /// It uses the daemon's timeouts (`RatisSettings`). [SimulatedCandidate] decides when it stands for election.
 final class Replica {
     static final Duration TICK = Duration.ofMillis(100);
-    static final Duration SHORTEST_SILENCE = Duration.ofSeconds(5);
-    static final Duration LONGEST_SILENCE = Duration.ofSeconds(7);
+    static final Duration ELECTION_TIMEOUT_MIN = Duration.ofSeconds(5);
+    static final Duration ELECTION_TIMEOUT_MAX = Duration.ofSeconds(7);
     private static final Duration REMOVED_AFTER = Duration.ofSeconds(3);
 
-    private final RaftGroup all;
+    private final RaftGroup replicas;
     private final World world;
     private final SimulatedManagerRole manager;
     private final MemberId id;
-    private final ReplicaLog copy;
-    private final SimulatedCandidate standing;
-    private final LogEncryption sealing;
-    private final SimulatedLogAdmission entrance;
+    private final ReplicaLog log;
+    private final SimulatedCandidate candidate;
+    private final LogEncryption encryption;
+    private final SimulatedLogAdmission admission;
     private final LeaderState leaderState;
 
     private long term;
     private Optional<MemberId> vote = Optional.empty();
     private Role role = Role.FOLLOWER;
     private Optional<Id<Node>> leader = Optional.empty();
-    private Instant heard = World.BEGINNING;
+    private Instant lastLeaderContactAt = World.BEGINNING;
     private boolean isOpen;
 
     /// Counts how often it was closed.
@@ -44,19 +44,19 @@ final class Replica {
     private boolean wasMember;
     private Instant missingSince = Instant.MAX;
 
-    Replica(RaftGroup all, SimulatedManagerRole manager, MemberId id, List<MemberId> founders) {
-        this.all = all;
-        this.world = all.world();
+    Replica(RaftGroup replicas, SimulatedManagerRole manager, MemberId id, List<MemberId> founders) {
+        this.replicas = replicas;
+        this.world = replicas.world();
         this.manager = manager;
         this.id = id;
-        this.copy = new ReplicaLog(all, this);
-        this.standing = new SimulatedCandidate(all, this);
-        this.sealing = new LogEncryption(this);
-        this.entrance = new SimulatedLogAdmission(all, this);
-        this.leaderState = new LeaderState(all, this);
+        this.log = new ReplicaLog(replicas, this);
+        this.candidate = new SimulatedCandidate(replicas, this);
+        this.encryption = new LogEncryption(this);
+        this.admission = new SimulatedLogAdmission(replicas, this);
+        this.leaderState = new LeaderState(replicas, this);
         if (!founders.isEmpty()) {
-            sealing.addKeys(ManagerKeys.first(randomLong()));
-            copy.bootstrap(founders);
+            encryption.addKeys(ManagerKeys.first(randomLong()));
+            log.bootstrap(founders);
         }
     }
 
@@ -69,19 +69,19 @@ final class Replica {
     }
 
     ReplicaLog log() {
-        return copy;
+        return log;
     }
 
     SimulatedCandidate candidate() {
-        return standing;
+        return candidate;
     }
 
     LogEncryption encryption() {
-        return sealing;
+        return encryption;
     }
 
     SimulatedLogAdmission admission() {
-        return entrance;
+        return admission;
     }
 
     LeaderState leaderState() {
@@ -117,16 +117,16 @@ final class Replica {
     }
 
     Duration timeSinceLeaderContact() {
-        return leader.isPresent() && role != Role.LEADER ? Duration.between(heard, world.now()) : Duration.ZERO;
+        return leader.isPresent() && role != Role.LEADER ? Duration.between(lastLeaderContactAt, world.now()) : Duration.ZERO;
     }
 
     /// All members, including those that are joining or leaving.
     List<MemberId> members() {
-        return copy.members().all();
+        return log.members().all();
     }
 
     boolean isMajority(Predicate<MemberId> agrees) {
-        return copy.members().isMajority(agrees);
+        return log.members().isMajority(agrees);
     }
 
     /// The daemon starts with what is on its disk.
@@ -136,9 +136,9 @@ final class Replica {
         missingSince = Instant.MAX;
         role = Role.FOLLOWER;
         leader = Optional.empty();
-        heard = world.now();
-        standing.onDaemonStart();
-        sealing.onDaemonStart();
+        lastLeaderContactAt = world.now();
+        candidate.onDaemonStart();
+        encryption.onDaemonStart();
         schedule(TICK, this::tick);
     }
 
@@ -157,34 +157,34 @@ final class Replica {
         role = Role.FOLLOWER;
         leader = Optional.empty();
         leaderState.clear();
-        entrance.reset();
+        admission.reset();
     }
 
     /// Runs only until this member is closed.
-    void schedule(Duration delay, Runnable deed) {
-        int began = epoch;
+    void schedule(Duration delay, Runnable action) {
+        int scheduledEpoch = epoch;
         world.schedule(delay, () -> {
-            if (isOpen && epoch == began) {
-                deed.run();
+            if (isOpen && epoch == scheduledEpoch) {
+                action.run();
             }
         });
     }
 
     /// Runs when the disk has written everything so far.
-    void afterFsync(Runnable deed) {
-        schedule(Duration.ofMillis(2).multipliedBy(manager.machine().slowness()), deed);
+    void afterFsync(Runnable action) {
+        schedule(Duration.ofMillis(2).multipliedBy(manager.machine().slowness()), action);
     }
 
     private void tick() {
         schedule(TICK, this::tick);
-        standing.tick(role == Role.FOLLOWER && !heard.plus(standing.electionTimeout()).isAfter(world.now()));
+        candidate.tick(role == Role.FOLLOWER && !lastLeaderContactAt.plus(candidate.electionTimeout()).isAfter(world.now()));
         if (role == Role.LEADER && !leaderState.maintainLeadership()) {
             becomeFollower(term, Optional.empty());
         }
-        if (!sealing.keys().equals(ManagerKeys.NONE)) {
-            sealing.tick(copy.applied(), copy.batches());
+        if (!encryption.keys().equals(ManagerKeys.NONE)) {
+            encryption.tick(log.applied(), log.batches());
         }
-        boolean isMember = copy.members().members().contains(id);
+        boolean isMember = log.members().members().contains(id);
         wasMember |= isMember;
         boolean isMissing = wasMember && !isMember;
         missingSince = isMissing ? (missingSince.equals(Instant.MAX) ? world.now() : missingSince) : Instant.MAX;
@@ -201,18 +201,18 @@ final class Replica {
         }
         role = Role.FOLLOWER;
         leader = newLeader;
-        heard = world.now();
+        lastLeaderContactAt = world.now();
     }
 
-    void forgetLeader(Id<Node> gone) {
-        leader = leader.filter(node -> role == Role.LEADER || !node.equals(gone));
+    void forgetLeader(Id<Node> lostLeader) {
+        leader = leader.filter(node -> role == Role.LEADER || !node.equals(lostLeader));
     }
 
     /// Stands for election: first asks whether it would be elected, unless it has already begun another term.
-    void becomeCandidate(boolean certain) {
+    void becomeCandidate(boolean startsTerm) {
         role = Role.CANDIDATE;
         leader = Optional.empty();
-        if (certain) {
+        if (startsTerm) {
             term++;
             vote = Optional.of(id);
         }
@@ -225,49 +225,49 @@ final class Replica {
     }
 
     SimulatedCandidate.Vote onVoteRequest(SimulatedCandidate.VoteRequest ballot) {
-        boolean isGiven = decideVote(ballot);
-        return new SimulatedCandidate.Vote(term, isGiven);
+        boolean isGranted = decideVote(ballot);
+        return new SimulatedCandidate.Vote(term, isGranted);
     }
 
     /// @return whether this member gives its vote, or would give it
     private boolean decideVote(SimulatedCandidate.VoteRequest ballot) {
         boolean isMember = members().contains(ballot.candidate());
-        boolean isAsking = ballot.isPreVote();
+        boolean isPreVote = ballot.isPreVote();
         boolean hasVoted = ballot.term() == term
-                && vote.filter(given -> !given.equals(ballot.candidate())).isPresent();
-        boolean isLed = role == Role.LEADER
+                && vote.filter(votedFor -> !votedFor.equals(ballot.candidate())).isPresent();
+        boolean hasLiveLeader = role == Role.LEADER
                 || (leader.isPresent()
                         && !leader.get().equals(ballot.candidate().node())
-                        && timeSinceLeaderContact().compareTo(SHORTEST_SILENCE) < 0);
+                        && timeSinceLeaderContact().compareTo(ELECTION_TIMEOUT_MIN) < 0);
         if (!isMember
-                || (!isAsking && (ballot.term() < term || hasVoted))
-                || ((isAsking || ballot.term() == term) && isLed)) {
+                || (!isPreVote && (ballot.term() < term || hasVoted))
+                || ((isPreVote || ballot.term() == term) && hasLiveLeader)) {
             return false;
         }
-        boolean isBehind = ballot.lastTerm() < copy.lastTerm()
-                || (ballot.lastTerm() == copy.lastTerm() && ballot.length() < copy.length());
-        if (!isAsking) {
+        boolean isBehind = ballot.lastTerm() < log.lastTerm()
+                || (ballot.lastTerm() == log.lastTerm() && ballot.length() < log.length());
+        if (!isPreVote) {
             becomeFollower(ballot.term(), Optional.empty());
             vote = isBehind ? vote : Optional.of(ballot.candidate());
         }
         return !isBehind;
     }
 
-    AppendRequest.Response onAppendRequest(Id<Node> from, AppendRequest sent) {
-        if (sent.term() < term) {
-            return new AppendRequest.Response(term, false, 0, copy.committed());
+    AppendRequest.Response onAppendRequest(Id<Node> from, AppendRequest request) {
+        if (request.term() < term) {
+            return new AppendRequest.Response(term, false, 0, log.committed());
         }
         boolean isNew = !leader.equals(Optional.of(from));
-        becomeFollower(sent.term(), Optional.of(from));
+        becomeFollower(request.term(), Optional.of(from));
         if (isNew) {
-            standing.onLeaderStreamOpened(from);
+            candidate.onLeaderStreamOpened(from);
         }
-        OptionalInt taken = copy.appendFromLeader(sent);
-        if (taken.isEmpty()) {
-            return new AppendRequest.Response(term, false, Math.min(copy.length(), sent.backtrackIndex()), copy.committed());
+        OptionalInt matchedLength = log.appendFromLeader(request);
+        if (matchedLength.isEmpty()) {
+            return new AppendRequest.Response(term, false, Math.min(log.length(), request.backtrackIndex()), log.committed());
         }
-        afterFsync(copy::applyCommitted);
-        return new AppendRequest.Response(term, true, taken.getAsInt(), copy.committed());
+        afterFsync(log::applyCommitted);
+        return new AppendRequest.Response(term, true, matchedLength.getAsInt(), log.committed());
     }
 
     @Override
@@ -277,18 +277,18 @@ final class Replica {
                         manager.machine(),
                         isOpen ? role : "DOWN",
                         term,
-                        leader.flatMap(all::of)
+                        leader.flatMap(replicas::of)
                                 .map(other -> other.manager.machine().name())
                                 .orElse("none"),
                         members().stream()
-                                .map(member -> all.of(member.node())
+                                .map(member -> replicas.of(member.node())
                                         .map(other ->
                                                 other.manager.machine().name().replaceAll(".*-", "") + "."
                                                         + member.life())
                                         .orElse("gone"))
                                 .toList(),
-                        copy.length(),
-                        copy.committed(),
-                        sealing);
+                        log.length(),
+                        log.committed(),
+                        encryption);
     }
 }

@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 
 /// A manager's copy of the log on disk, with the number of committed entries and of those in its state.
 final class ReplicaLog {
-    private final RaftGroup all;
+    private final RaftGroup replicas;
     private final Replica replica;
     private final List<RaftEntry> entries = new ArrayList<>();
     private int committed;
@@ -18,8 +18,8 @@ final class ReplicaLog {
     /// The number of applied entries that change the state.
     private int batches;
 
-    ReplicaLog(RaftGroup all, Replica replica) {
-        this.all = all;
+    ReplicaLog(RaftGroup replicas, Replica replica) {
+        this.replicas = replicas;
         this.replica = replica;
     }
 
@@ -83,13 +83,13 @@ final class ReplicaLog {
     ///
     /// @return the number of entries that now match the leader's; empty if some before these are missing
     /// @throws InvariantViolation if the leader lacks a committed entry
-    OptionalInt appendFromLeader(AppendRequest sent) {
-        sent.snapshot().filter(given -> given.length() > committed).ifPresent(this::install);
-        if (sent.after() > entries.size() || (sent.after() > 0 && termOf(sent.after()) != sent.termBefore())) {
+    OptionalInt appendFromLeader(AppendRequest request) {
+        request.snapshot().filter(snapshot -> snapshot.length() > committed).ifPresent(this::install);
+        if (request.after() > entries.size() || (request.after() > 0 && termOf(request.after()) != request.termBefore())) {
             return OptionalInt.empty();
         }
-        int at = sent.after();
-        for (RaftEntry entry : sent.entries()) {
+        int at = request.after();
+        for (RaftEntry entry : request.entries()) {
             if (at < entries.size() && entries.get(at).term() != entry.term()) {
                 truncateFrom(at);
             }
@@ -98,24 +98,24 @@ final class ReplicaLog {
             }
             at++;
         }
-        committed = Math.max(committed, Math.min(sent.committed(), at));
+        committed = Math.max(committed, Math.min(request.committed(), at));
         return OptionalInt.of(at);
     }
 
-    private void truncateFrom(int place) {
-        if (place < committed) {
+    private void truncateFrom(int index) {
+        if (index < committed) {
             throw new InvariantViolation("committed entries stay: %s must drop entry %d"
-                    .formatted(replica.manager().machine(), place));
+                    .formatted(replica.manager().machine(), index));
         }
-        entries.subList(place, entries.size()).clear();
+        entries.subList(index, entries.size()).clear();
     }
 
     /// Later entries stay if they match, because other members may count on them.
     private void install(LogEncryption.Snapshot snapshot) {
         replica.encryption().install(snapshot, between(applied, entries.size()));
         int length = snapshot.length();
-        boolean isFollowed = entries.size() >= length && termOf(length) == snapshot.lastTerm();
-        if (!isFollowed) {
+        boolean matchesSnapshot = entries.size() >= length && termOf(length) == snapshot.lastTerm();
+        if (!matchesSnapshot) {
             entries.clear();
             entries.addAll(snapshot.entries());
         }
@@ -139,14 +139,14 @@ final class ReplicaLog {
             entry.seal().ifPresent(seal -> replica.encryption().requireKey(seal, "entry " + applied));
             switch (entry.content()) {
                 case RaftEntry.Content.Changes(Batch batch) -> {
-                    all.commit(batches, batch);
+                    replicas.commit(batches, batch);
                     batches++;
                     replica.manager().applyUpTo(batches);
                 }
-                case RaftEntry.Content.Members named -> {
-                    all.onMembershipApplied(applied, named);
-                    notifyMembershipChange(named);
-                    replica.leaderState().onMembershipApplied(named);
+                case RaftEntry.Content.Members membership -> {
+                    replicas.onMembershipApplied(applied, membership);
+                    notifyMembershipChange(membership);
+                    replica.leaderState().onMembershipApplied(membership);
                 }
                 case RaftEntry.Content.Keys keys -> replica.encryption().apply(keys, applied);
                 case RaftEntry.Content.NoOp _ -> {}
@@ -156,8 +156,8 @@ final class ReplicaLog {
         replica.leaderState().becomeReadyIfCaughtUp();
     }
 
-    private void notifyMembershipChange(RaftEntry.Content.Members named) {
-        if (named.previous().isEmpty()) {
+    private void notifyMembershipChange(RaftEntry.Content.Members membership) {
+        if (membership.previous().isEmpty()) {
             replica.schedule(Duration.ZERO, replica.manager()::reportVotersIfChanged);
         }
     }

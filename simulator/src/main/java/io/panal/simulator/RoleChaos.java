@@ -11,19 +11,19 @@ import java.util.SplittableRandom;
 /// Promotions and demotions from a seed, with partitions, full disks, damaged logs, wrong clocks, and a crash
 /// after any step of a node. [RaftGroup] checks each erased log.
 public final class RoleChaos {
-    private static final Duration AGREEMENT = Duration.ofSeconds(30);
+    private static final Duration AGREEMENT_TIMEOUT = Duration.ofSeconds(30);
     private static final int CRASHES_PER_MILLE = 120;
-    private static final List<Integer> WRONG_DAYS = List.of(-100, 70, 100);
+    private static final List<Integer> CLOCK_SKEW_DAYS = List.of(-100, 70, 100);
 
     private final World world;
-    private final SplittableRandom chance;
+    private final SplittableRandom random;
     private final SimulatedSwarm swarm;
-    private final List<String> story = new ArrayList<>();
+    private final List<String> eventLog = new ArrayList<>();
 
     private RoleChaos(long seed) {
         world = new World(seed);
-        chance = new SplittableRandom(seed ^ 0x5EED);
-        int managers = 1 + chance.nextInt(5);
+        random = new SplittableRandom(seed ^ 0x5EED);
+        int managers = 1 + random.nextInt(5);
         swarm = SimulatedSwarm.withRaft(world, managers, 5 - managers);
     }
 
@@ -36,12 +36,12 @@ public final class RoleChaos {
             chaos.healAndAwaitAgreement();
             chaos.checkRoleChangesKeepQuorum();
             chaos.healAndAwaitAgreement();
-            return chaos.story;
-        } catch (RuntimeException broken) {
-            var told = new InvariantViolation("%s\nafter %s"
-                    .formatted(broken, chaos.story.subList(Math.max(0, chaos.story.size() - 20), chaos.story.size())));
-            told.initCause(broken);
-            throw told;
+            return chaos.eventLog;
+        } catch (RuntimeException failure) {
+            var violation = new InvariantViolation("%s\nafter %s"
+                    .formatted(failure, chaos.eventLog.subList(Math.max(0, chaos.eventLog.size() - 20), chaos.eventLog.size())));
+            violation.initCause(failure);
+            throw violation;
         }
     }
 
@@ -57,12 +57,12 @@ public final class RoleChaos {
             });
         }
         for (int step = 0; step < steps; step++) {
-            if (chance.nextBoolean()) {
+            if (random.nextBoolean()) {
                 toggleRandomRole();
             } else {
                 injectFault(pickRandom(swarm.members()));
             }
-            world.advance(Duration.ofMillis(chance.nextLong(chance.nextBoolean() ? 300 : 6_000)));
+            world.advance(Duration.ofMillis(random.nextLong(random.nextBoolean() ? 300 : 6_000)));
         }
     }
 
@@ -78,14 +78,14 @@ public final class RoleChaos {
 
     private void injectFault(SimulatedMember member) {
         SimulatedMachine machine = member.machine();
-        switch (chance.nextInt(12)) {
+        switch (random.nextInt(12)) {
             case 0, 1 -> injectHostOrDiskFault(member);
             case 2 -> {
                 recordEvent("cut off", machine);
                 swarm.partition(List.of(List.of(machine, pickRandom(swarm.machines()))));
             }
             case 3 -> {
-                machine.skewClock(Duration.ofDays(pickRandom(WRONG_DAYS)));
+                machine.skewClock(Duration.ofDays(pickRandom(CLOCK_SKEW_DAYS)));
                 recordEvent("clock off by " + machine.skew(), machine);
             }
             case 4 -> {
@@ -97,7 +97,7 @@ public final class RoleChaos {
                     recordEvent("restart the leader", leader.machine());
                     swarm.restart(leader.machine());
                 });
-            case 6 -> swarm.network().degrade(chance.nextLong(5, 400), chance.nextInt(30));
+            case 6 -> swarm.network().degrade(random.nextLong(5, 400), random.nextInt(30));
             case 7 ->
                 swarm.log()
                         .leader()
@@ -110,7 +110,7 @@ public final class RoleChaos {
     }
 
     private void injectHostOrDiskFault(SimulatedMember member) {
-        if (chance.nextInt(3) == 0) {
+        if (random.nextInt(3) == 0) {
             recordEvent("full disk", member.machine());
             member.fillDisk(true);
         } else {
@@ -140,7 +140,7 @@ public final class RoleChaos {
     private void healAndAwaitAgreement() {
         swarm.members().forEach(member -> member.afterEachStep(_ -> {}));
         heal();
-        for (int second = 0; second < AGREEMENT.toSeconds(); second++) {
+        for (int second = 0; second < AGREEMENT_TIMEOUT.toSeconds(); second++) {
             world.advance(Duration.ofSeconds(1));
             for (SimulatedMember member : swarm.members()) {
                 if (member.next() == Wait.TOKEN && swarm.log().leader().isPresent()) {
@@ -157,9 +157,9 @@ public final class RoleChaos {
 
     /// The first commands come before the leader has missed a heartbeat.
     private void checkRoleChangesKeepQuorum() {
-        for (SimulatedMachine machine : new MajorityInvariant(swarm).minority(chance.nextInt(4))) {
+        for (SimulatedMachine machine : new MajorityInvariant(swarm).minority(random.nextInt(4))) {
             recordEvent("fail", machine);
-            if (chance.nextBoolean()) {
+            if (random.nextBoolean()) {
                 swarm.memberOn(machine).orElseThrow().fillDisk(true);
             } else {
                 swarm.crash(machine);
@@ -167,21 +167,21 @@ public final class RoleChaos {
         }
         for (int command = 0; command < 4; command++) {
             toggleRandomRole();
-            world.advance(Duration.ofMillis(chance.nextLong(3_000)));
+            world.advance(Duration.ofMillis(random.nextLong(3_000)));
         }
         world.advance(Duration.ofSeconds(10));
-        if (!world.runUntil(() -> swarm.log().leader().isPresent(), AGREEMENT)
+        if (!world.runUntil(() -> swarm.log().leader().isPresent(), AGREEMENT_TIMEOUT)
                 || !swarm.catchUp(swarm.log().leader().orElseThrow())) {
             throw new InvariantViolation("no command costs the majority: the log is " + swarm.log());
         }
     }
 
     private <T> T pickRandom(List<T> all) {
-        return all.get(chance.nextInt(all.size()));
+        return all.get(random.nextInt(all.size()));
     }
 
-    private void recordEvent(String what, Object where) {
-        story.add("%d ms %s: %s"
-                .formatted(Duration.between(World.BEGINNING, world.now()).toMillis(), where, what));
+    private void recordEvent(String description, Object machine) {
+        eventLog.add("%d ms %s: %s"
+                .formatted(Duration.between(World.BEGINNING, world.now()).toMillis(), machine, description));
     }
 }

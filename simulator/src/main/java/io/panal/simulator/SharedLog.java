@@ -23,18 +23,18 @@ import java.util.stream.Collectors;
 ///
 /// If a leader loses its leadership, the next one may or may not commit its last proposal, before anything else.
 final class SharedLog extends SimulatedLog {
-    private static final Duration PULSE = Duration.ofMillis(100);
-    private static final int PULSES_PER_LOOK = 10;
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final int TICKS_PER_MEMBERSHIP_REPORT = 10;
 
     private final World world;
     private final SimulatedNetwork network;
     private final List<SimulatedManagerRole> voters = new ArrayList<>();
-    private final List<Proposal> open = new ArrayList<>();
+    private final List<Proposal> pendingProposals = new ArrayList<>();
     private Optional<SimulatedManagerRole> leader = Optional.empty();
-    private Optional<Instant> vacantFrom = Optional.empty();
+    private Optional<Instant> nextElectionAt = Optional.empty();
     private long term;
-    private long pulses;
-    private boolean isCalm = true;
+    private long ticks;
+    private boolean isFaultFree = true;
 
     private record Proposal(SimulatedManagerRole proposer, int incarnation, long term, long number, Batch changes) {}
 
@@ -45,12 +45,12 @@ final class SharedLog extends SimulatedLog {
 
     @Override
     void start() {
-        world.schedule(PULSE, this::tick);
+        world.schedule(TICK, this::tick);
     }
 
     @Override
-    void setFaultFree(boolean isSo) {
-        isCalm = isSo;
+    void setFaultFree(boolean faultFree) {
+        isFaultFree = faultFree;
     }
 
     @Override
@@ -64,13 +64,13 @@ final class SharedLog extends SimulatedLog {
     }
 
     @Override
-    Voters voters(SimulatedManagerRole asking) {
-        Set<Id<Node>> answering = voters.stream()
+    Voters voters(SimulatedManagerRole observer) {
+        Set<Id<Node>> reachable = voters.stream()
                 .map(SimulatedManagerRole::machine)
-                .filter(other -> network.reaches(asking.machine(), other))
+                .filter(other -> network.reaches(observer.machine(), other))
                 .map(SimulatedMachine::id)
                 .collect(Collectors.toSet());
-        return new Voters(1, Voters.of(members()).members(), answering, true);
+        return new Voters(1, Voters.of(members()).members(), reachable, true);
     }
 
     @Override
@@ -96,7 +96,7 @@ final class SharedLog extends SimulatedLog {
     void forceNewCluster(SimulatedManagerRole survivor) {
         leader.ifPresent(SimulatedManagerRole::onLeadershipLost);
         leader = Optional.empty();
-        open.clear();
+        pendingProposals.clear();
         voters.clear();
         voters.add(survivor);
         truncateTo(survivor.index(), survivor.view());
@@ -115,13 +115,13 @@ final class SharedLog extends SimulatedLog {
     }
 
     @Override
-    void propose(SimulatedManagerRole by, long inTerm, long number, Batch changes) {
-        var proposal = new Proposal(by, by.machine().incarnation(), inTerm, number, changes);
+    void propose(SimulatedManagerRole proposer, long inTerm, long number, Batch changes) {
+        var proposal = new Proposal(proposer, proposer.machine().incarnation(), inTerm, number, changes);
         if (inTerm == term) {
             // Entries of a former leader that does not know of the new one are overwritten.
-            open.add(proposal);
+            pendingProposals.add(proposal);
         }
-        Duration disk = Duration.ofMillis(2).multipliedBy(by.machine().slowness());
+        Duration disk = Duration.ofMillis(2).multipliedBy(proposer.machine().slowness());
         // Leases are renewed for ever, like heartbeats.
         if (isLeaseRenewal(changes)) {
             world.schedule(network.randomDelay().plus(disk), () -> tryCommit(proposal));
@@ -136,23 +136,23 @@ final class SharedLog extends SimulatedLog {
 
     private void tryCommit(Proposal proposal) {
         boolean leads = leader.filter(proposal.proposer()::equals).isPresent() && proposal.term() == term;
-        if (!open.contains(proposal) || !leads) {
+        if (!pendingProposals.contains(proposal) || !leads) {
             return;
         }
         if (!hasMajority(proposal.proposer())) {
             // It tries again until it learns that it is no longer the leader.
-            world.schedule(PULSE, () -> tryCommit(proposal));
+            world.schedule(TICK, () -> tryCommit(proposal));
             return;
         }
-        open.remove(proposal);
-        boolean isHeard = isCalm || !world.happens(10);
-        if (isHeard || world.happens(500)) {
+        pendingProposals.remove(proposal);
+        boolean isAcknowledged = isFaultFree || !world.happens(10);
+        if (isAcknowledged || world.happens(500)) {
             commitAndMarkActivity(proposal.changes());
         }
         proposal.proposer().applyUpTo(length());
         proposal.proposer()
                 .onEvent(
-                        isHeard
+                        isAcknowledged
                                 ? new ManagerEvent.Committed(
                                         proposal.number(), proposal.proposer().view())
                                 : new ManagerEvent.Abandoned(proposal.number(), "the log did not respond in time"));
@@ -192,7 +192,7 @@ final class SharedLog extends SimulatedLog {
     }
 
     private void tick() {
-        world.schedule(PULSE, this::tick);
+        world.schedule(TICK, this::tick);
         for (SimulatedManagerRole manager : voters) {
             if (manager.isLeading() && !mayLead(manager)) {
                 // It notices this after its own timeout.
@@ -203,14 +203,14 @@ final class SharedLog extends SimulatedLog {
                         manager -> manager.machine().isUp() && manager.leads(term) && hasMajority(manager))
                 .isEmpty();
         if (!isVacant) {
-            vacantFrom = Optional.empty();
-            if (++pulses % PULSES_PER_LOOK == 0) {
+            nextElectionAt = Optional.empty();
+            if (++ticks % TICKS_PER_MEMBERSHIP_REPORT == 0) {
                 reportMembershipToLeader();
             }
             replicate();
-        } else if (vacantFrom.isEmpty()) {
-            vacantFrom = Optional.of(world.now().plus(world.randomDuration(300, 1_500)));
-        } else if (!vacantFrom.get().isAfter(world.now())) {
+        } else if (nextElectionAt.isEmpty()) {
+            nextElectionAt = Optional.of(world.now().plus(world.randomDuration(300, 1_500)));
+        } else if (!nextElectionAt.get().isAfter(world.now())) {
             elect(_ -> true);
         }
     }
@@ -226,18 +226,18 @@ final class SharedLog extends SimulatedLog {
     }
 
     @Override
-    Optional<SimulatedManagerRole> leaderSeenBy(SimulatedManagerRole asked) {
-        return asked.isLeading()
-                ? Optional.of(asked)
+    Optional<SimulatedManagerRole> leaderSeenBy(SimulatedManagerRole observer) {
+        return observer.isLeading()
+                ? Optional.of(observer)
                 : voters.stream()
                         .filter(SimulatedManagerRole::isLeading)
-                        .filter(other -> network.reaches(asked.machine(), other.machine()))
+                        .filter(other -> network.reaches(observer.machine(), other.machine()))
                         .findFirst();
     }
 
     @Override
-    void confirmLeadership(SimulatedManagerRole manager, Consumer<Boolean> answered) {
-        answered.accept(mayLead(manager));
+    void confirmLeadership(SimulatedManagerRole manager, Consumer<Boolean> callback) {
+        callback.accept(mayLead(manager));
     }
 
     @Override
@@ -260,18 +260,18 @@ final class SharedLog extends SimulatedLog {
             return;
         }
         SimulatedManagerRole elected =
-                candidates.get(isCalm ? 0 : world.random().nextInt(candidates.size()));
+                candidates.get(isFaultFree ? 0 : world.random().nextInt(candidates.size()));
         leader.filter(previous -> !previous.equals(elected) && network.reaches(previous.machine(), elected.machine()))
                 .ifPresent(SimulatedManagerRole::onLeadershipLost);
         term++;
-        for (Proposal lost : List.copyOf(open)) {
-            if (!isCalm && world.happens(500)) {
+        for (Proposal lost : List.copyOf(pendingProposals)) {
+            if (!isFaultFree && world.happens(500)) {
                 commitAndMarkActivity(lost.changes());
             }
         }
-        open.clear();
+        pendingProposals.clear();
         leader = Optional.of(elected);
-        vacantFrom = Optional.empty();
+        nextElectionAt = Optional.empty();
         elected.onLeadershipLost();
         elected.applyUpTo(length());
         elected.onLeadershipGained(term);

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 
 /// A machine's part that runs tasks: its agent, its containers, and its connection to the leader.
 final class SimulatedAgent {
-    private static final Duration FIRST_BEAT = Duration.ofSeconds(5);
+    private static final Duration INITIAL_HEARTBEAT_PERIOD = Duration.ofSeconds(5);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SHORTEST_DELAY = Duration.ofMillis(1);
 
@@ -39,23 +39,23 @@ final class SimulatedAgent {
     private final Supplier<List<SimulatedManagerRole>> managers;
     private Agent agent = new Agent();
     private Optional<SimulatedLink> link = Optional.empty();
-    private Duration period = FIRST_BEAT;
-    private boolean isLooking;
+    private Duration heartbeatPeriod = INITIAL_HEARTBEAT_PERIOD;
+    private boolean isSeekingLeader;
     private HostChecklist checklist = HostChecklist.NONE;
     private HostCheckResults hostChecks = HostCheckResults.NONE;
     private Node.TlsInfo tls = new Node.TlsInfo("", "", "");
     private Membership.Report report = new Membership.Report("", Optional.empty(), Optional.empty(), "", "");
-    private Consumer<Membership.Orders> member = _ -> {};
+    private Consumer<Membership.Orders> membershipListener = _ -> {};
     /// What a hung agent does when it goes on.
     private Optional<List<Runnable>> backlog = Optional.empty();
 
     private boolean isRenewing;
 
     /// The announcement of a stop, which each new session repeats.
-    private Optional<Upward> lastWord = Optional.empty();
+    private Optional<Upward> stopAnnouncement = Optional.empty();
 
-    private boolean isReleased;
-    private long wakings;
+    private boolean isStopConfirmed;
+    private long timerGeneration;
     private Duration skew = Duration.ZERO;
 
     /// @param managers the managers which the agent may contact
@@ -65,7 +65,7 @@ final class SimulatedAgent {
             SimulatedMachine machine,
             ImageBehaviour images,
             VolumeInvariants invariants,
-            FenceInvariant fenced,
+            FenceInvariant fenceInvariant,
             Supplier<List<SimulatedManagerRole>> managers) {
         this.world = world;
         this.network = network;
@@ -78,7 +78,7 @@ final class SimulatedAgent {
                 invariants,
                 reports -> link.ifPresent(open -> open.sendToManager(new Upward.OfVolumes(reports))));
         this.containers = new SimulatedContainers(
-                world, machine, images, volumes, fenced, event -> runOrDefer(() -> onEvent(event)));
+                world, machine, images, volumes, fenceInvariant, event -> runOrDefer(() -> onEvent(event)));
     }
 
     SimulatedMachine machine() {
@@ -94,14 +94,14 @@ final class SimulatedAgent {
     }
 
     void passOrdersTo(Consumer<Membership.Orders> receiver) {
-        member = receiver;
+        membershipListener = receiver;
     }
 
     /// Tells the leader if the report is new.
     void reportMembership(Optional<Membership.LogId> log, String managerAddress) {
         var next = new Membership.Report(machine.name(), Optional.empty(), log, managerAddress, "")
                 .withConditions(report.conditions());
-        if (!next.equals(report) && lastWord.isEmpty()) {
+        if (!next.equals(report) && stopAnnouncement.isEmpty()) {
             report = next;
             link.ifPresent(open -> open.sendToManager(new Upward.OfMembership(next.withHostChecks(hostChecks))));
         }
@@ -117,9 +117,9 @@ final class SimulatedAgent {
     ///
     /// @return whether the leader has confirmed it
     boolean announceStop(Upward announcement) {
-        lastWord = Optional.of(announcement);
+        stopAnnouncement = Optional.of(announcement);
         link.ifPresent(open -> open.sendToManager(announcement));
-        if (!world.runUntil(() -> isReleased, STOP_TIMEOUT)) {
+        if (!world.runUntil(() -> isStopConfirmed, STOP_TIMEOUT)) {
             return false;
         }
         if (announcement instanceof Upward.Pausing) {
@@ -144,12 +144,12 @@ final class SimulatedAgent {
         isRenewing = false;
         checklist = HostChecklist.NONE;
         hostChecks = HostCheckResults.NONE;
-        lastWord = Optional.empty();
-        isReleased = false;
+        stopAnnouncement = Optional.empty();
+        isStopConfirmed = false;
         agent = new Agent();
         link.ifPresent(SimulatedLink::cut);
         link = Optional.empty();
-        isLooking = false;
+        isSeekingLeader = false;
     }
 
     /// The agent does nothing for a while, and then goes on with its old messages.
@@ -172,13 +172,13 @@ final class SimulatedAgent {
         return backlog.isPresent();
     }
 
-    private void runOrDefer(Runnable deed) {
-        backlog.ifPresentOrElse(waiting -> waiting.add(deed), deed);
+    private void runOrDefer(Runnable action) {
+        backlog.ifPresentOrElse(waiting -> waiting.add(action), action);
     }
 
     private void requestLeases() {
         Optional<LeaseRequest> request = containers.fence().leases().request(machine.uptime(), _ -> true);
-        request.ifPresent(asked -> link.ifPresent(open -> open.sendToManager(new Upward.OfLeases(asked))));
+        request.ifPresent(leaseRequest -> link.ifPresent(open -> open.sendToManager(new Upward.OfLeases(leaseRequest))));
         if (request.isPresent() && !isRenewing) {
             isRenewing = true;
             schedule(Fences.RENEWAL_INTERVAL, () -> {
@@ -189,12 +189,12 @@ final class SimulatedAgent {
     }
 
     private void seekLeader() {
-        if (link.isPresent() || isLooking) {
+        if (link.isPresent() || isSeekingLeader) {
             return;
         }
-        isLooking = true;
+        isSeekingLeader = true;
         schedule(world.randomDuration(20, 400), () -> {
-            isLooking = false;
+            isSeekingLeader = false;
             List<SimulatedManagerRole> known = managers.get();
             Optional<SimulatedManagerRole> leader = known.isEmpty()
                     ? Optional.empty()
@@ -204,8 +204,8 @@ final class SimulatedAgent {
     }
 
     /// The leader, as the asked manager knows it.
-    private Optional<SimulatedManagerRole> queryLeader(SimulatedManagerRole asked) {
-        return network.reaches(machine, asked.machine()) ? asked.knownLeader() : Optional.empty();
+    private Optional<SimulatedManagerRole> queryLeader(SimulatedManagerRole manager) {
+        return network.reaches(machine, manager.machine()) ? manager.knownLeader() : Optional.empty();
     }
 
     private void dial(SimulatedManagerRole manager) {
@@ -216,16 +216,16 @@ final class SimulatedAgent {
         SimulatedLink opened = new SimulatedLink(world, network, this, manager);
         link = Optional.of(opened);
         opened.sendToManager(new Upward.Hello(description(), machine.address(), report.withHostChecks(hostChecks)));
-        lastWord.ifPresent(opened::sendToManager);
+        stopAnnouncement.ifPresent(opened::sendToManager);
         scheduleHeartbeat(opened);
     }
 
-    private void scheduleHeartbeat(SimulatedLink on) {
-        schedule(period, () -> {
-            if (link.filter(on::equals).isPresent()) {
-                on.sendToManager(new Upward.Heartbeat());
+    private void scheduleHeartbeat(SimulatedLink connection) {
+        schedule(heartbeatPeriod, () -> {
+            if (link.filter(connection::equals).isPresent()) {
+                connection.sendToManager(new Upward.Heartbeat());
                 checkHost();
-                scheduleHeartbeat(on);
+                scheduleHeartbeat(connection);
             }
         });
     }
@@ -238,27 +238,27 @@ final class SimulatedAgent {
                     !(requirement instanceof HostRequirement.BindSource(String path)) || machine.hasPath(path));
         }
         HostCheckResults next = checklist.report(isMet);
-        if (!next.equals(hostChecks) && lastWord.isEmpty()) {
+        if (!next.equals(hostChecks) && stopAnnouncement.isEmpty()) {
             hostChecks = next;
             link.ifPresent(open -> open.sendToManager(new Upward.OfMembership(report.withHostChecks(next))));
         }
     }
 
-    private void schedule(Duration delay, Runnable deed) {
-        int life = machine.incarnation();
+    private void schedule(Duration delay, Runnable action) {
+        int incarnation = machine.incarnation();
         world.schedule(delay, () -> {
-            if (machine.isRunningIncarnation(life)) {
-                runOrDefer(deed);
+            if (machine.isRunningIncarnation(incarnation)) {
+                runOrDefer(action);
             }
         });
     }
 
-    void onMessage(SimulatedLink by, Downward message) {
-        runOrDefer(() -> handleMessage(by, message));
+    void onMessage(SimulatedLink connection, Downward message) {
+        runOrDefer(() -> handleMessage(connection, message));
     }
 
-    private void handleMessage(SimulatedLink by, Downward message) {
-        if (link.filter(by::equals).isEmpty()) {
+    private void handleMessage(SimulatedLink connection, Downward message) {
+        if (link.filter(connection::equals).isEmpty()) {
             return;
         }
         switch (message) {
@@ -266,16 +266,16 @@ final class SimulatedAgent {
                 volumes.onSessionOpened();
                 onEvent(new AgentEvent.SessionOpened(session));
             }
-            case Downward.Orders whole -> onOrders(whole.session(), by.receivedOrders().decode(whole));
-            case Downward.Changes news -> onOrders(news.session(), by.receivedOrders().decode(news));
+            case Downward.Orders fullOrders -> onOrders(fullOrders.session(), connection.receivedOrders().decode(fullOrders));
+            case Downward.Changes changes -> onOrders(changes.session(), connection.receivedOrders().decode(changes));
             case Downward.OfLeases(var grant) -> containers.fence().leases().onGrant(grant);
-            case Downward.Released _ -> isReleased = true;
+            case Downward.Released _ -> isStopConfirmed = true;
             case Downward.Hosted _, Downward.OfImages _, Downward.Taken _, Downward.Surroundings _ -> {}
         }
     }
 
     private void onOrders(String session, Assignments assignments) {
-        period = assignments.heartbeat();
+        heartbeatPeriod = assignments.heartbeat();
         if (containers.fence().leases().onOrders(assignments.tasks(), machine.uptime()) || !isRenewing) {
             containers.fence().watch();
             requestLeases();
@@ -284,15 +284,15 @@ final class SimulatedAgent {
         checkHost();
         volumes.onOrders(assignments.volumes());
         onEvent(new AgentEvent.Ordered(session, assignments));
-        assignments.membership().ifPresent(member);
+        assignments.membership().ifPresent(membershipListener);
         applyTrust(assignments.trust());
     }
 
     /// Uses another certificate or trusts another authority from now on, and reports this in a new session.
     private void applyTrust(Assignments.Trust desired) {
-        boolean isOthers = !desired.issuer().equals(tls.certIssuerPublicKey());
+        boolean isIssuerChanged = !desired.issuer().equals(tls.certIssuerPublicKey());
         Node.TlsInfo next =
-                new Node.TlsInfo(isOthers ? tls.trustRoot() : desired.roots(), SimulatedKeys.SUBJECT, desired.issuer());
+                new Node.TlsInfo(isIssuerChanged ? tls.trustRoot() : desired.roots(), SimulatedKeys.SUBJECT, desired.issuer());
         if (!desired.issuer().isEmpty() && !next.equals(tls)) {
             tls = next;
             link.ifPresent(SimulatedLink::cut);
@@ -306,9 +306,9 @@ final class SimulatedAgent {
         return host.withTlsInfo(tls);
     }
 
-    void onLinkClosed(SimulatedLink which) {
+    void onLinkClosed(SimulatedLink closedLink) {
         runOrDefer(() -> {
-            if (link.filter(which::equals).isPresent()) {
+            if (link.filter(closedLink::equals).isPresent()) {
                 link = Optional.empty();
                 seekLeader();
             }
@@ -322,11 +322,11 @@ final class SimulatedAgent {
             agent.on(new AgentEvent.ClockJumped(jump), machine.clock()).forEach(this::perform);
         }
         agent.on(event, machine.clock()).forEach(this::perform);
-        wakings++;
-        long waking = wakings;
+        timerGeneration++;
+        long generation = timerGeneration;
         agent.wakeAt()
                 .ifPresent(at -> schedule(delayTo(at), () -> {
-                    if (waking == wakings) {
+                    if (generation == timerGeneration) {
                         onEvent(new AgentEvent.Woken());
                     }
                 }));

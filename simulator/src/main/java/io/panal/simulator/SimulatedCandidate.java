@@ -18,17 +18,17 @@ import java.util.function.Consumer;
 final class SimulatedCandidate {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(300);
-    private static final Duration GREETS_AFTER = Duration.ofMillis(1_500);
+    private static final Duration GREETING_DELAY = Duration.ofMillis(1_500);
 
-    private final RaftGroup all;
+    private final RaftGroup replicas;
     private final World world;
     private final Replica replica;
-    private final List<Runnable> preVotes = new ArrayList<>();
+    private final List<Runnable> pendingPreVoteResponses = new ArrayList<>();
     private Candidacy candidacy;
-    private Instant looked = World.BEGINNING;
-    private Duration timeout = Replica.LONGEST_SILENCE;
-    private int rounds;
-    private long wakings;
+    private Instant lastPollAt = World.BEGINNING;
+    private Duration electionTimeout = Replica.ELECTION_TIMEOUT_MAX;
+    private int currentRound;
+    private long timerGeneration;
 
     /// Requests a vote, or asks whether it would be given.
     record VoteRequest(MemberId candidate, boolean isPreVote, long term, long lastTerm, int length) {}
@@ -36,44 +36,44 @@ final class SimulatedCandidate {
     /// @param term the term of the answering member
     record Vote(long term, boolean isGranted) {}
 
-    SimulatedCandidate(RaftGroup all, Replica replica) {
-        this.all = all;
-        this.world = all.world();
+    SimulatedCandidate(RaftGroup replicas, Replica replica) {
+        this.replicas = replicas;
+        this.world = replicas.world();
         this.replica = replica;
         this.candidacy = new Candidacy(replica.id().node());
     }
 
     void onDaemonStart() {
         candidacy = new Candidacy(replica.id().node());
-        preVotes.clear();
-        rounds++;
+        pendingPreVoteResponses.clear();
+        currentRound++;
         onEvent(observeRaftState());
         replica.schedule(
-                GREETS_AFTER,
+                GREETING_DELAY,
                 () -> replica.members().stream()
                         .filter(member -> !member.equals(replica.id()))
-                        .forEach(member -> all.of(member.node())
-                                .filter(other -> all.network()
+                        .forEach(member -> replicas.of(member.node())
+                                .filter(other -> replicas.network()
                                         .reaches(
                                                 replica.manager().machine(),
                                                 other.manager().machine()))
                                 .ifPresent(other -> world.schedule(
-                                        all.network().randomDelay(),
+                                        replicas.network().randomDelay(),
                                         () -> other.candidate()
                                                 .onGreeting(replica.id().node())))));
     }
 
     /// The log's timeout without a leader.
     Duration electionTimeout() {
-        return timeout;
+        return electionTimeout;
     }
 
-    /// @param isOver whether the log's timeout has passed
-    void tick(boolean isOver) {
-        if (isOver) {
+    /// @param hasTimedOut whether the log's timeout has passed
+    void tick(boolean hasTimedOut) {
+        if (hasTimedOut) {
             startElection(false);
-        } else if (!looked.plus(POLL_INTERVAL).isAfter(world.now())) {
-            looked = world.now();
+        } else if (!lastPollAt.plus(POLL_INTERVAL).isAfter(world.now())) {
+            lastPollAt = world.now();
             replica.manager().reportVotersIfChanged();
             onEvent(observeRaftState());
         }
@@ -87,14 +87,14 @@ final class SimulatedCandidate {
                 replica.members().stream().map(MemberId::node).sorted().toList());
     }
 
-    void onGreeting(Id<Node> by) {
-        onEvent(new Candidacy.PeerStarted(by));
+    void onGreeting(Id<Node> sender) {
+        onEvent(new Candidacy.PeerStarted(sender));
     }
 
     private void onVoteRequest(VoteRequest ballot, Consumer<Vote> reply) {
         Runnable response = () -> reply.accept(replica.onVoteRequest(ballot));
         if (ballot.isPreVote()) {
-            preVotes.add(response);
+            pendingPreVoteResponses.add(response);
             onEvent(new Candidacy.PreVoteRequested(ballot.candidate().node()));
         } else {
             onEvent(new Candidacy.VoteRequested(ballot.candidate().node()));
@@ -115,12 +115,12 @@ final class SimulatedCandidate {
             return;
         }
         candidacy.on(event, world.now()).forEach(this::perform);
-        wakings++;
-        long waking = wakings;
+        timerGeneration++;
+        long generation = timerGeneration;
         candidacy.wakeAt().ifPresent(at -> {
             Duration left = Duration.between(world.now(), at);
             replica.schedule(left.isPositive() ? left : Duration.ofMillis(1), () -> {
-                if (waking == wakings) {
+                if (generation == timerGeneration) {
                     onEvent(new Candidacy.Woken());
                 }
             });
@@ -133,8 +133,8 @@ final class SimulatedCandidate {
             case Candidacy.ProbeLeader(Id<Node> node) -> probeLeader(node);
             case Candidacy.ForgetLeader(Id<Node> leader) -> replica.forgetLeader(leader);
             case Candidacy.RespondToPreVotes _ -> {
-                preVotes.forEach(response -> replica.schedule(Duration.ZERO, response));
-                preVotes.clear();
+                pendingPreVoteResponses.forEach(response -> replica.schedule(Duration.ZERO, response));
+                pendingPreVoteResponses.clear();
             }
             case Candidacy.StartElection _ ->
                 replica.schedule(Duration.ZERO, () -> {
@@ -147,75 +147,75 @@ final class SimulatedCandidate {
 
     private void probeLeader(Id<Node> node) {
         Optional<SimulatedMachine> host =
-                all.of(node).map(other -> other.manager().machine());
+                replicas.of(node).map(other -> other.manager().machine());
         SimulatedMachine machine = replica.manager().machine();
-        boolean isCarried = host.filter(other ->
-                        all.network().delivers(machine, other) && all.network().delivers(other, machine))
+        boolean isReachable = host.filter(other ->
+                        replicas.network().delivers(machine, other) && replicas.network().delivers(other, machine))
                 .isPresent();
-        Candidacy.ProbeResult response = !isCarried
+        Candidacy.ProbeResult response = !isReachable
                 ? Candidacy.ProbeResult.SILENT
-                : all.of(node).orElseThrow().isOpen() ? Candidacy.ProbeResult.LISTENS : Candidacy.ProbeResult.REFUSES;
+                : replicas.of(node).orElseThrow().isOpen() ? Candidacy.ProbeResult.LISTENS : Candidacy.ProbeResult.REFUSES;
         replica.schedule(
-                isCarried ? all.network().randomDelay() : RESPONSE_TIMEOUT,
+                isReachable ? replicas.network().randomDelay() : RESPONSE_TIMEOUT,
                 () -> onEvent(new Candidacy.LeaderProbed(node, response)));
     }
 
-    /// @param certain whether to request votes at once
-    void startElection(boolean certain) {
+    /// @param skipsPreVote whether to request votes at once
+    void startElection(boolean skipsPreVote) {
         if (!replica.isOpen()
                 || replica.role() != Role.FOLLOWER
                 || !replica.members().contains(replica.id())) {
             return;
         }
-        timeout = world.randomDuration(Replica.SHORTEST_SILENCE.toMillis(), Replica.LONGEST_SILENCE.toMillis());
-        rounds++;
-        requestVotes(!certain);
+        electionTimeout = world.randomDuration(Replica.ELECTION_TIMEOUT_MIN.toMillis(), Replica.ELECTION_TIMEOUT_MAX.toMillis());
+        currentRound++;
+        requestVotes(!skipsPreVote);
     }
 
-    private void requestVotes(boolean isQuestion) {
-        replica.becomeCandidate(!isQuestion);
-        int round = rounds;
+    private void requestVotes(boolean isPreVote) {
+        replica.becomeCandidate(!isPreVote);
+        int round = currentRound;
         VoteRequest ballot = new VoteRequest(
                 replica.id(),
-                isQuestion,
+                isPreVote,
                 replica.term(),
                 replica.log().lastTerm(),
                 replica.log().length());
         List<MemberId> members = replica.members();
-        Set<MemberId> given = new TreeSet<>(Set.of(replica.id()));
-        Set<MemberId> answered = new TreeSet<>(Set.of(replica.id()));
+        Set<MemberId> supporters = new TreeSet<>(Set.of(replica.id()));
+        Set<MemberId> respondents = new TreeSet<>(Set.of(replica.id()));
         if (members.size() == 1) {
-            tallyVotes(round, ballot, given, answered);
+            tallyVotes(round, ballot, supporters, respondents);
         }
         for (MemberId member : members) {
             Optional<Replica> other =
-                    all.of(member.node()).filter(found -> found.id().equals(member) && !found.equals(replica));
+                    replicas.of(member.node()).filter(found -> found.id().equals(member) && !found.equals(replica));
             if (other.isEmpty()) {
-                answered.add(member);
+                respondents.add(member);
             }
-            other.ifPresent(asked -> all.network()
+            other.ifPresent(voter -> replicas.network()
                     .<Vote>call(
                             replica.manager().machine(),
-                            asked.manager().machine(),
-                            reply -> asked.admission()
+                            voter.manager().machine(),
+                            reply -> voter.admission()
                                     .onCall(
                                             replica.id().node(),
-                                            () -> asked.candidate().onVoteRequest(ballot, reply)),
+                                            () -> voter.candidate().onVoteRequest(ballot, reply)),
                             vote -> {
-                                answered.add(member);
+                                respondents.add(member);
                                 if (vote.isGranted()) {
-                                    given.add(member);
+                                    supporters.add(member);
                                 }
                                 stepDownOnNewerTerm(round, ballot, vote);
-                                tallyVotes(round, ballot, given, answered);
+                                tallyVotes(round, ballot, supporters, respondents);
                             },
                             _ -> {
-                                answered.add(member);
-                                tallyVotes(round, ballot, given, answered);
+                                respondents.add(member);
+                                tallyVotes(round, ballot, supporters, respondents);
                             }));
         }
         // The timeout for the votes of one round.
-        replica.schedule(timeout, () -> {
+        replica.schedule(electionTimeout, () -> {
             if (isRoundCurrent(round, ballot)) {
                 replica.becomeFollower(replica.term(), Optional.empty());
             }
@@ -223,7 +223,7 @@ final class SimulatedCandidate {
     }
 
     private boolean isRoundCurrent(int round, VoteRequest ballot) {
-        return round == rounds && replica.role() == Role.CANDIDATE && replica.term() == ballot.term();
+        return round == currentRound && replica.role() == Role.CANDIDATE && replica.term() == ballot.term();
     }
 
     private void stepDownOnNewerTerm(int round, VoteRequest ballot, Vote vote) {
@@ -232,19 +232,19 @@ final class SimulatedCandidate {
         }
     }
 
-    private void tallyVotes(int round, VoteRequest ballot, Set<MemberId> given, Set<MemberId> answered) {
+    private void tallyVotes(int round, VoteRequest ballot, Set<MemberId> supporters, Set<MemberId> respondents) {
         if (!isRoundCurrent(round, ballot)) {
             return;
         }
-        if (replica.isMajority(given::contains)) {
-            rounds++;
+        if (replica.isMajority(supporters::contains)) {
+            currentRound++;
             if (ballot.isPreVote()) {
                 requestVotes(false);
             } else {
                 replica.becomeLeader();
             }
-        } else if (!replica.isMajority(member -> given.contains(member) || !answered.contains(member))) {
-            rounds++;
+        } else if (!replica.isMajority(member -> supporters.contains(member) || !respondents.contains(member))) {
+            currentRound++;
             replica.becomeFollower(replica.term(), Optional.empty());
         }
     }

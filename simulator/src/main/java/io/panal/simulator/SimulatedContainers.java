@@ -23,27 +23,27 @@ import java.util.function.Consumer;
 
 /// A machine's containers and the work on them. They survive the daemon's end, but not a power loss.
 final class SimulatedContainers {
-    private static final int KILLED = 137;
-    private static final int POWER_LOST = 255;
+    private static final int KILLED_EXIT_CODE = 137;
+    private static final int POWER_LOSS_EXIT_CODE = 255;
     /// Linux's range for automatically chosen ports.
-    private static final int FIRST_OPEN_PORT = 32_768;
+    private static final int FIRST_EPHEMERAL_PORT = 32_768;
 
-    private static final int OPEN_PORTS = 28_232;
+    private static final int EPHEMERAL_PORT_COUNT = 28_232;
 
     private final World world;
     private final SimulatedMachine machine;
     private final ImageBehaviour images;
     private final SimulatedVolumes volumes;
-    private final FenceInvariant fenced;
+    private final FenceInvariant fenceInvariant;
     private final SimulatedFence fence;
-    private final Consumer<AgentEvent> told;
+    private final Consumer<AgentEvent> listener;
     private final Map<Id<Task>, Container> containers = new TreeMap<>();
     private final TreeSet<Id<Task>> started = new TreeSet<>();
-    private final TreeSet<Id<Task>> toldToStop = new TreeSet<>();
-    private NetworkOrders kernel = NetworkOrders.NONE;
+    private final TreeSet<Id<Task>> stopRequests = new TreeSet<>();
+    private NetworkOrders appliedNetwork = NetworkOrders.NONE;
     private String kernelSession = "";
     private long kernelGeneration;
-    private long pids = 1000;
+    private long lastPid = 1000;
 
     private record Container(Assignment order, String id, Condition condition, long pid, int exitCode) {
         Container withState(Condition next, long process, int code) {
@@ -59,7 +59,7 @@ final class SimulatedContainers {
             return order.hostPorts().stream()
                     .map(port -> port.publishedPort() == 0
                             ? port.withPublishedPort(
-                                    FIRST_OPEN_PORT + Math.floorMod(id.hashCode() + port.targetPort(), OPEN_PORTS))
+                                    FIRST_EPHEMERAL_PORT + Math.floorMod(id.hashCode() + port.targetPort(), EPHEMERAL_PORT_COUNT))
                             : port)
                     .toList();
         }
@@ -69,21 +69,21 @@ final class SimulatedContainers {
         }
     }
 
-    /// @param told gets the results of the work
+    /// @param listener gets the results of the work
     SimulatedContainers(
             World world,
             SimulatedMachine machine,
             ImageBehaviour images,
             SimulatedVolumes volumes,
-            FenceInvariant fenced,
-            Consumer<AgentEvent> told) {
-        this.fenced = fenced;
-        this.fence = new SimulatedFence(world, machine, task -> exit(task, KILLED, Condition.LAPSED));
+            FenceInvariant fenceInvariant,
+            Consumer<AgentEvent> listener) {
+        this.fenceInvariant = fenceInvariant;
+        this.fence = new SimulatedFence(world, machine, task -> exit(task, KILLED_EXIT_CODE, Condition.LAPSED));
         this.world = world;
         this.machine = machine;
         this.images = images;
         this.volumes = volumes;
-        this.told = told;
+        this.listener = listener;
     }
 
     SimulatedFence fence() {
@@ -113,21 +113,21 @@ final class SimulatedContainers {
 
     /// Tasks that were ever asked to stop.
     Set<Id<Task>> stopRequests() {
-        return Collections.unmodifiableSet(toldToStop);
+        return Collections.unmodifiableSet(stopRequests);
     }
 
     /// The machine loses its power.
     void losePower() {
-        runningTasks().forEach(fenced::onTaskEnded);
+        runningTasks().forEach(fenceInvariant::onTaskEnded);
         containers.keySet().forEach(volumes::onTaskEnded);
-        kernel = NetworkOrders.NONE;
+        appliedNetwork = NetworkOrders.NONE;
         containers.replaceAll(
-                (_, container) -> container.isRunning() ? container.withState(Condition.EXITED, 0, POWER_LOST) : container);
+                (_, container) -> container.isRunning() ? container.withState(Condition.EXITED, 0, POWER_LOSS_EXIT_CODE) : container);
     }
 
     /// A container's process ends unexpectedly.
     void kill(Id<Task> task) {
-        exit(task, KILLED);
+        exit(task, KILLED_EXIT_CODE);
     }
 
     private void exit(Id<Task> task, int code) {
@@ -139,7 +139,7 @@ final class SimulatedContainers {
         if (container != null && container.isRunning()) {
             containers.put(task, container.withState(end, 0, code));
             volumes.onTaskEnded(task);
-            fenced.onTaskEnded(task);
+            fenceInvariant.onTaskEnded(task);
             fence.leases().onTaskExited(task);
             notifyAgent(end == Condition.LAPSED ? new AgentEvent.Lapsed(task) : new AgentEvent.Exited(task, code));
         }
@@ -147,7 +147,7 @@ final class SimulatedContainers {
 
     private void notifyAgent(AgentEvent event) {
         if (machine.isUp()) {
-            told.accept(event);
+            listener.accept(event);
         }
     }
 
@@ -159,7 +159,7 @@ final class SimulatedContainers {
             // Simulated starts end by themselves.
             case AgentEffect.Abandon _ -> {}
             case AgentEffect.Stop(Id<Task> task, String _, String _, Duration _, boolean _) -> {
-                toldToStop.add(task);
+                stopRequests.add(task);
                 scheduleWork(world.randomDuration(10, 150), () -> stop(task));
             }
             case AgentEffect.Remove(Id<Task> task, String _) ->
@@ -179,7 +179,7 @@ final class SimulatedContainers {
         if (session.equals(kernelSession) && generation < kernelGeneration) {
             return;
         }
-        kernel = orders;
+        appliedNetwork = orders;
         kernelSession = session;
         kernelGeneration = generation;
         notifyAgent(new AgentEvent.Connected(session, generation));
@@ -187,22 +187,22 @@ final class SimulatedContainers {
 
     /// The network configuration in the kernel.
     NetworkOrders appliedNetwork() {
-        return kernel;
+        return appliedNetwork;
     }
 
     /// Whether new connections from this machine can reach the address.
     boolean sendsTo(String ip) {
-        return kernel.overlays().stream()
+        return appliedNetwork.overlays().stream()
                 .flatMap(overlay -> overlay.services().stream())
                 .flatMap(service -> service.backends().stream())
                 .anyMatch(backend -> backend.ip().equals(ip));
     }
 
-    private void scheduleWork(Duration usual, Runnable deed) {
-        int life = machine.incarnation();
-        world.scheduleWork(usual.multipliedBy(machine.slowness()), () -> {
-            if (machine.isRunningIncarnation(life)) {
-                deed.run();
+    private void scheduleWork(Duration baseDelay, Runnable action) {
+        int incarnation = machine.incarnation();
+        world.scheduleWork(baseDelay.multipliedBy(machine.slowness()), () -> {
+            if (machine.isRunningIncarnation(incarnation)) {
+                action.run();
             }
         });
     }
@@ -266,11 +266,11 @@ final class SimulatedContainers {
             throw new InvariantViolation("a task runs once: task %s is started again on %s".formatted(task, machine));
         }
         volumes.onTaskStarted(container.order());
-        fenced.onTaskStarted(container.order(), machine);
-        pids++;
+        fenceInvariant.onTaskStarted(container.order(), machine);
+        lastPid++;
         Optional<ImageBehaviour.Script.HealthCheck> health = images.healthOf(container.image());
-        containers.put(task, container.withState(health.isPresent() ? Condition.WARMING : Condition.RUNNING, pids, 0));
-        notifyAgent(health.isPresent() ? new AgentEvent.Warming(task, pids) : new AgentEvent.Started(task, pids));
+        containers.put(task, container.withState(health.isPresent() ? Condition.WARMING : Condition.RUNNING, lastPid, 0));
+        notifyAgent(health.isPresent() ? new AgentEvent.Warming(task, lastPid) : new AgentEvent.Started(task, lastPid));
         health.ifPresent(check -> {
             check.healthyAfter().ifPresent(after -> world.schedule(after, () -> reportHealth(task, Condition.RUNNING)));
             check.unhealthyAfter().ifPresent(after -> world.schedule(after, () -> reportHealth(task, Condition.UNHEALTHY)));
@@ -279,18 +279,18 @@ final class SimulatedContainers {
     }
 
     /// A health check succeeds or fails.
-    private void reportHealth(Id<Task> task, Condition found) {
+    private void reportHealth(Id<Task> task, Condition result) {
         Container container = containers.get(task);
-        if (container != null && container.isRunning() && container.condition() != found) {
-            containers.put(task, container.withState(found, container.pid(), 0));
-            notifyAgent(found == Condition.RUNNING ? new AgentEvent.Healthy(task) : new AgentEvent.Unhealthy(task, ""));
+        if (container != null && container.isRunning() && container.condition() != result) {
+            containers.put(task, container.withState(result, container.pid(), 0));
+            notifyAgent(result == Condition.RUNNING ? new AgentEvent.Healthy(task) : new AgentEvent.Unhealthy(task, ""));
         }
     }
 
     private void stop(Id<Task> task) {
         Container container = containers.get(task);
         if (container == null) {
-            notifyAgent(new AgentEvent.Exited(task, KILLED));
+            notifyAgent(new AgentEvent.Exited(task, KILLED_EXIT_CODE));
         } else if (container.isRunning() && machine.disk() == DiskState.FROZEN) {
             scheduleWork(Duration.ofSeconds(1), () -> stop(task));
         } else if (container.isRunning()) {

@@ -106,7 +106,7 @@ final class SimulatedEngine implements EngineTransport {
                 "active",
                 "ControlAvailable",
                 manager.isPresent()));
-        manager.flatMap(each -> each.view().cluster())
+        manager.flatMap(role -> role.view().cluster())
                 .ifPresent(cluster -> swarmInfo.put("Cluster", ApiJson.cluster(cluster)));
         return Map.of("Name", machine.name(), "Swarm", swarmInfo);
     }

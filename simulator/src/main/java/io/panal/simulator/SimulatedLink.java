@@ -14,23 +14,23 @@ final class SimulatedLink {
     private final SimulatedNetwork network;
     private final SimulatedAgent agent;
     private final SimulatedManagerRole manager;
-    private final int agentLife;
-    private final int managerLife;
-    private final LastOrders told = new LastOrders();
-    private final LastOrders heard = new LastOrders();
+    private final int agentIncarnation;
+    private final int managerIncarnation;
+    private final LastOrders sentOrders = new LastOrders();
+    private final LastOrders receivedOrders = new LastOrders();
     private String session = "";
-    private Instant lastUp = Instant.EPOCH;
-    private Instant lastDown = Instant.EPOCH;
+    private Instant lastArrivalAtManager = Instant.EPOCH;
+    private Instant lastArrivalAtAgent = Instant.EPOCH;
     private boolean isOpen = true;
-    private boolean isDoomed;
+    private boolean isCut;
 
     SimulatedLink(World world, SimulatedNetwork network, SimulatedAgent agent, SimulatedManagerRole manager) {
         this.world = world;
         this.network = network;
         this.agent = agent;
         this.manager = manager;
-        this.agentLife = agent.machine().incarnation();
-        this.managerLife = manager.machine().incarnation();
+        this.agentIncarnation = agent.machine().incarnation();
+        this.managerIncarnation = manager.machine().incarnation();
     }
 
     SimulatedAgent agent() {
@@ -45,30 +45,30 @@ final class SimulatedLink {
         return session;
     }
 
-    void assignSession(String given) {
-        session = given;
+    void assignSession(String sessionId) {
+        session = sessionId;
     }
 
     void sendToManager(Upward message) {
         byte[] bytes = Codec.BINARY.write(message);
-        Instant arrival = nextArrivalTime(lastUp);
-        lastUp = arrival;
+        Instant arrival = nextArrivalTime(lastArrivalAtManager);
+        lastArrivalAtManager = arrival;
         deliverAt(arrival, () -> manager.onMessage(this, Codec.BINARY.read(bytes, Upward.class)));
     }
 
     void sendToAgent(Downward message) {
         byte[] bytes = Codec.BINARY.write(message);
-        Instant arrival = nextArrivalTime(lastDown);
-        lastDown = arrival;
+        Instant arrival = nextArrivalTime(lastArrivalAtAgent);
+        lastArrivalAtAgent = arrival;
         deliverAt(arrival, () -> agent.onMessage(this, Codec.BINARY.read(bytes, Downward.class)));
     }
 
     void sendOrders(Assignments assignments) {
-        sendToAgent(told.encode(session, assignments));
+        sendToAgent(sentOrders.encode(session, assignments));
     }
 
     LastOrders receivedOrders() {
-        return heard;
+        return receivedOrders;
     }
 
     private Instant nextArrivalTime(Instant after) {
@@ -76,13 +76,13 @@ final class SimulatedLink {
         return soonest.isAfter(after) ? soonest : after;
     }
 
-    private void deliverAt(Instant arrival, Runnable heard) {
+    private void deliverAt(Instant arrival, Runnable delivery) {
         if (isOpen && network.losesMessage()) {
             cut();
         }
         world.schedule(Duration.between(world.now(), arrival), () -> {
-            if (isOpen && !isDoomed && isIntact()) {
-                heard.run();
+            if (isOpen && !isCut && isIntact()) {
+                delivery.run();
             } else {
                 cut();
             }
@@ -94,11 +94,11 @@ final class SimulatedLink {
     }
 
     private boolean isAgentAlive() {
-        return agent.machine().isRunningIncarnation(agentLife);
+        return agent.machine().isRunningIncarnation(agentIncarnation);
     }
 
     private boolean isManagerAlive() {
-        return manager.machine().isRunningIncarnation(managerLife);
+        return manager.machine().isRunningIncarnation(managerIncarnation);
     }
 
     /// One side closes the connection; the other learns of it soon.
@@ -111,8 +111,8 @@ final class SimulatedLink {
 
     /// The connection is interrupted; each side notices this after its own timeout.
     void cut() {
-        if (isOpen && !isDoomed) {
-            isDoomed = true;
+        if (isOpen && !isCut) {
+            isCut = true;
             world.schedule(world.randomDuration(100, 8_000), () -> {
                 isOpen = false;
                 notifyClosed();

@@ -30,13 +30,13 @@ abstract class SimulatedLog {
     abstract void start();
 
     /// Without faults, the first manager in order is elected, and the log has no delays.
-    abstract void setFaultFree(boolean isSo);
+    abstract void setFaultFree(boolean faultFree);
 
     /// The leader, even if no manager knows it.
     abstract Optional<SimulatedManagerRole> leader();
 
     /// The leader, as far as one manager knows.
-    abstract Optional<SimulatedManagerRole> leaderSeenBy(SimulatedManagerRole asked);
+    abstract Optional<SimulatedManagerRole> leaderSeenBy(SimulatedManagerRole observer);
 
     /// Makes another manager the leader without a fault.
     abstract void transferLeadership();
@@ -49,11 +49,11 @@ abstract class SimulatedLog {
     /// Carries out an order of the leader, and answers it later.
     abstract void executeMembershipEffect(SimulatedManagerRole leader, ManagerEffect.OfMembers order);
 
-    abstract void propose(SimulatedManagerRole by, long inTerm, long number, Batch changes);
+    abstract void propose(SimulatedManagerRole proposer, long inTerm, long number, Batch changes);
 
     /// Whether the manager is the leader at this moment, and its state contains everything that was acknowledged
     /// before.
-    abstract void confirmLeadership(SimulatedManagerRole leader, Consumer<Boolean> answered);
+    abstract void confirmLeadership(SimulatedManagerRole leader, Consumer<Boolean> callback);
 
     /// Differences between the members and the state's managers.
     List<String> findDifferences() {

@@ -11,12 +11,12 @@ import java.util.TreeSet;
 
 /// The callers that a member of the log accepts, as [LogAdmission] decides. A certificate outlives a membership.
 final class SimulatedLogAdmission {
-    private final RaftGroup all;
+    private final RaftGroup replicas;
     private final Replica replica;
     private LogAdmission admission = new LogAdmission(Set.of());
 
-    SimulatedLogAdmission(RaftGroup all, Replica replica) {
-        this.all = all;
+    SimulatedLogAdmission(RaftGroup replicas, Replica replica) {
+        this.replicas = replicas;
         this.replica = replica;
     }
 
@@ -35,32 +35,32 @@ final class SimulatedLogAdmission {
         return nodes;
     }
 
-    void onCall(Id<Node> by, Runnable response) {
+    void onCall(Id<Node> caller, Runnable handler) {
         if (!replica.isOpen()) {
             return;
         }
         Set<Id<Node>> nodes = nodes(replica.members());
-        boolean isIn = replica.members().contains(replica.id());
+        boolean isMember = replica.members().contains(replica.id());
         var known =
-                new LogAdmission.LocalMembers(replica.log().indexOfMembers(), nodes, isIn, nodes.size(), replica.leader());
+                new LogAdmission.LocalMembers(replica.log().indexOfMembers(), nodes, isMember, nodes.size(), replica.leader());
         LogAdmission.Verdict verdict =
-                admission.checkCaller(by, known, replica.log().length() == 0, replica.now());
+                admission.checkCaller(caller, known, replica.log().length() == 0, replica.now());
         if (verdict.shouldQueryMembers()) {
             nodes.stream().filter(node -> !node.equals(replica.id().node())).forEach(this::queryMembership);
         }
         if (verdict.isAdmitted()) {
-            response.run();
+            handler.run();
         }
     }
 
     private void queryMembership(Id<Node> other) {
-        all.of(other)
-                .ifPresent(asked -> all.network()
+        replicas.of(other)
+                .ifPresent(peer -> replicas.network()
                         .<LogAdmission.PeerMembers>call(
                                 replica.manager().machine(),
-                                asked.manager().machine(),
-                                reply -> asked.admission().stableMembership().ifPresent(reply),
-                                said -> admission.onPeerMembers(said, replica.now()),
+                                peer.manager().machine(),
+                                reply -> peer.admission().stableMembership().ifPresent(reply),
+                                membership -> admission.onPeerMembers(membership, replica.now()),
                                 _ -> {}));
     }
 

@@ -15,8 +15,8 @@ import java.util.TreeSet;
 
 /// A host of the simulated cluster, with its daemon.
 public final class SimulatedMachine {
-    private static final long CORES = 4_000_000_000L;
-    private static final long MEMORY = 8L << 30;
+    private static final long NANO_CPUS = 4_000_000_000L;
+    private static final long MEMORY_BYTES = 8L << 30;
 
     private final World world;
     private final String name;
@@ -25,9 +25,9 @@ public final class SimulatedMachine {
     private final Set<String> missingPaths = new TreeSet<>();
     private Duration skew = Duration.ZERO;
     private Instant driftSince = World.BEGINNING;
-    private Duration uptimeThen = Duration.ZERO;
+    private Duration uptimeAtDriftStart = Duration.ZERO;
     private int driftPerMille;
-    private int life = 1;
+    private int incarnation = 1;
     private boolean isUp = true;
     private boolean hasPower = true;
     private int slowness = 1;
@@ -64,7 +64,7 @@ public final class SimulatedMachine {
 
     /// Its monotonic clock.
     Duration uptime() {
-        return uptimeThen.plus(measure(Duration.between(driftSince, world.now())));
+        return uptimeAtDriftStart.plus(measure(Duration.between(driftSince, world.now())));
     }
 
     /// Returns the length that its drifting clock gives a period.
@@ -74,7 +74,7 @@ public final class SimulatedMachine {
 
     /// From now on its clocks run so much too fast, or too slowly if negative. A fence tolerates 50.
     void drift(int perMille) {
-        uptimeThen = uptime();
+        uptimeAtDriftStart = uptime();
         driftSince = world.now();
         driftPerMille = perMille;
     }
@@ -96,8 +96,8 @@ public final class SimulatedMachine {
         return skew;
     }
 
-    void skewClock(Duration by) {
-        skew = by;
+    void skewClock(Duration offset) {
+        skew = offset;
     }
 
     /// How many times slower than normal its disk is.
@@ -133,16 +133,16 @@ public final class SimulatedMachine {
 
     /// Counts the daemon's starts. Callbacks of an earlier one are ignored.
     int incarnation() {
-        return life;
+        return incarnation;
     }
 
     boolean isRunningIncarnation(int number) {
-        return isUp && life == number;
+        return isUp && incarnation == number;
     }
 
     void onDaemonExit() {
         isUp = false;
-        life++;
+        incarnation++;
     }
 
     boolean hasPower() {
@@ -162,7 +162,7 @@ public final class SimulatedMachine {
         return new Node.Description(
                 name,
                 new TaskSpec.Platform("x86_64", "linux"),
-                new TaskSpec.Resources(CORES, MEMORY, List.of()),
+                new TaskSpec.Resources(NANO_CPUS, MEMORY_BYTES, List.of()),
                 new Node.Engine(Release.CURRENT, Map.of(), List.of(new Node.Plugin("Network", "overlay"))),
                 new Node.TlsInfo("", "", ""),
                 List.of());

@@ -36,7 +36,7 @@ final class SimulatedManagerRole {
     private final World world;
     private final SimulatedLog log;
     private final SimulatedMachine machine;
-    private final Map<Long, Consumer<Response>> waiting = new TreeMap<>();
+    private final Map<Long, Consumer<Response>> callbacksByRequest = new TreeMap<>();
     private final TreeMap<String, SimulatedLink> sessions = new TreeMap<>();
     /// The events that wait while turns are slow; the first one is being handled.
     private final Deque<ManagerEvent> mailbox = new ArrayDeque<>();
@@ -44,13 +44,13 @@ final class SimulatedManagerRole {
     private LivenessLedger liveness;
     private Manager manager;
     private View view = View.EMPTY;
-    private Voters told = Voters.UNKNOWN;
+    private Voters lastReportedVoters = Voters.UNKNOWN;
     private int index;
     private long digest;
-    private long copies;
+    private long stateResets;
     private long leadingTerm;
-    private long requests;
-    private long wakings;
+    private long lastRequestId;
+    private long timerGeneration;
     private Duration skew = Duration.ZERO;
 
     SimulatedManagerRole(World world, SimulatedLog log, SimulatedMachine machine) {
@@ -80,7 +80,7 @@ final class SimulatedManagerRole {
 
     /// Counts its restarts. Requests from before a restart get no answer.
     long stateResets() {
-        return copies;
+        return stateResets;
     }
 
     boolean isLeading() {
@@ -133,10 +133,10 @@ final class SimulatedManagerRole {
         manager = new Manager(Limits.DEFAULT, liveness);
         mailbox.clear();
         slowTurns.clear();
-        told = Voters.UNKNOWN;
+        lastReportedVoters = Voters.UNKNOWN;
         leadingTerm = 0;
-        wakings++;
-        waiting.clear();
+        timerGeneration++;
+        callbacksByRequest.clear();
         List.copyOf(sessions.values()).forEach(SimulatedLink::cut);
         sessions.clear();
     }
@@ -144,7 +144,7 @@ final class SimulatedManagerRole {
     /// Its copy of the state is deleted; the leader sends it again.
     void resetState() {
         onLeadershipLost();
-        copies++;
+        stateResets++;
         view = View.EMPTY;
         index = 0;
         digest = 0;
@@ -157,16 +157,16 @@ final class SimulatedManagerRole {
     /// Tells the actor if the members or their answers have changed.
     void reportVotersIfChanged() {
         Voters seen = log.voters(this);
-        if (!seen.equals(told)) {
-            told = seen;
+        if (!seen.equals(lastReportedVoters)) {
+            lastReportedVoters = seen;
             onEvent(new ManagerEvent.MembersSeen(seen));
         }
     }
 
-    void submit(Command command, Consumer<Response> answered) {
-        requests++;
-        waiting.put(requests, answered);
-        onEvent(new ManagerEvent.Asked(requests, Codec.BINARY.read(Codec.BINARY.write(command), Command.class)));
+    void submit(Command command, Consumer<Response> callback) {
+        lastRequestId++;
+        callbacksByRequest.put(lastRequestId, callback);
+        onEvent(new ManagerEvent.Asked(lastRequestId, Codec.BINARY.read(Codec.BINARY.write(command), Command.class)));
     }
 
     /// Makes the next events take so long each. The manager keeps its leadership, as if no other could take it.
@@ -238,11 +238,11 @@ final class SimulatedManagerRole {
     }
 
     private void scheduleWakeUp() {
-        wakings++;
-        long waking = wakings;
+        timerGeneration++;
+        long generation = timerGeneration;
         manager.wakeAt()
                 .ifPresent(at -> world.schedule(delayTo(at), () -> {
-                    if (waking == wakings && machine.isUp()) {
+                    if (generation == timerGeneration && machine.isUp()) {
                         onEvent(new ManagerEvent.Woken());
                     }
                 }));
@@ -260,7 +260,7 @@ final class SimulatedManagerRole {
                 log.propose(this, term, batch, changes);
             }
             case ManagerEffect.Reply(long request, Response response) ->
-                Optional.ofNullable(waiting.remove(request)).ifPresent(asker -> asker.accept(response));
+                Optional.ofNullable(callbacksByRequest.remove(request)).ifPresent(asker -> asker.accept(response));
             case ManagerEffect.Assign(Id<Node> _, String session, var assignments) ->
                 Optional.ofNullable(sessions.get(session)).ifPresent(link -> link.sendOrders(assignments));
             case ManagerEffect.Grant grant ->
@@ -297,16 +297,16 @@ final class SimulatedManagerRole {
                 onEvent(event);
             }
             case Upward.Connected(long generation) -> onEvent(new ManagerEvent.Connected(node, session, generation));
-            case Upward.Hosts word ->
+            case Upward.Hosts request ->
                 submit(
                         new Command.HostGuest(
-                                word.guest(),
+                                request.guest(),
                                 node,
-                                word.container(),
-                                word.network(),
-                                word.names(),
-                                word.address(),
-                                word.disablesIpv6()),
+                                request.container(),
+                                request.network(),
+                                request.names(),
+                                request.address(),
+                                request.disablesIpv6()),
                         _ -> {});
             case Upward.Drops(var guests) -> submit(new Command.DropGuests(node, guests), _ -> {});
             case Upward.OfImages _ -> throw new IllegalStateException("simulated nodes have no images");
@@ -319,8 +319,8 @@ final class SimulatedManagerRole {
         }
     }
 
-    private void submitAndConfirmStop(SimulatedLink link, Command word) {
-        submit(word, response -> {
+    private void submitAndConfirmStop(SimulatedLink link, Command command) {
+        submit(command, response -> {
             if (response instanceof Response.Done) {
                 link.sendToAgent(new Downward.Released());
             }

@@ -28,37 +28,37 @@ final class SimulatedMember {
     private static final Duration WAITING_INTERVAL = Duration.ofMillis(500);
     private static final Duration SETTLED_INTERVAL = Duration.ofSeconds(5);
 
-    private final RaftGroup all;
+    private final RaftGroup replicas;
     private final World world;
     private final SimulatedMachine machine;
     private final SimulatedAgent agent;
     private final SimulatedManagerRole manager;
     private Consumer<Step> afterStep = _ -> {};
 
-    private Node.Role certified;
-    private boolean saysManager;
+    private Node.Role certificateRole;
+    private boolean isStoredAsManager;
     private boolean isLocked;
     private boolean isDamaged;
-    private boolean hasRoom = true;
+    private boolean hasDiskSpace = true;
 
     /// This and the following fields end with the daemon.
     private Optional<Membership.Orders> orders = Optional.empty();
 
     private StepBackoff pauses = new StepBackoff();
-    private Member whileStopped = Member.CLOSED;
+    private Member closedLogState = Member.CLOSED;
     private MembershipAction next = Wait.NOTHING;
-    private long looks;
+    private long timerGeneration;
 
-    SimulatedMember(RaftGroup all, SimulatedAgent agent, SimulatedManagerRole manager, Node.Role certified) {
-        this.all = all;
-        this.world = all.world();
+    SimulatedMember(RaftGroup replicas, SimulatedAgent agent, SimulatedManagerRole manager, Node.Role certificateRole) {
+        this.replicas = replicas;
+        this.world = replicas.world();
         this.machine = agent.machine();
         this.agent = agent;
         this.manager = manager;
-        this.certified = certified;
-        agent.passOrdersTo(given -> {
-            boolean isNew = !orders.equals(Optional.of(given));
-            orders = Optional.of(given);
+        this.certificateRole = certificateRole;
+        agent.passOrdersTo(newOrders -> {
+            boolean isNew = !orders.equals(Optional.of(newOrders));
+            orders = Optional.of(newOrders);
             if (isNew && !(next instanceof Step)) {
                 scheduleReconcile(Duration.ZERO);
             }
@@ -73,19 +73,19 @@ final class SimulatedMember {
         return next;
     }
 
-    void afterEachStep(Consumer<Step> deed) {
-        afterStep = deed;
+    void afterEachStep(Consumer<Step> callback) {
+        afterStep = callback;
     }
 
     private Optional<Replica> log() {
-        return all.of(machine.id());
+        return replicas.of(machine.id());
     }
 
     /// Whether it has an undamaged log that the committed members include.
     boolean hasVote() {
         return !isDamaged
                 && log().map(Replica::id)
-                        .filter(all.committedMembers()::contains)
+                        .filter(replicas.committedMembers()::contains)
                         .isPresent();
     }
 
@@ -97,11 +97,11 @@ final class SimulatedMember {
         closeLog(Member.CLOSED);
         orders = Optional.empty();
         pauses = new StepBackoff();
-        looks++;
+        timerGeneration++;
     }
 
     void fillDisk(boolean isFull) {
-        hasRoom = !isFull;
+        hasDiskSpace = !isFull;
         if (isFull && log().filter(Replica::isOpen).isPresent()) {
             closeLog(Member.FULL_DISK);
         }
@@ -119,11 +119,11 @@ final class SimulatedMember {
     }
 
     private void closeLog(Member reason) {
-        whileStopped = reason;
+        closedLogState = reason;
         if (log().filter(Replica::isOpen).isPresent()) {
             manager.onLeadershipLost();
             manager.onDaemonExit();
-            all.close(manager);
+            replicas.close(manager);
         }
     }
 
@@ -136,14 +136,14 @@ final class SimulatedMember {
                 0,
                 agent.link().isPresent() ? NodeFacts.Session.OPEN : NodeFacts.Session.SEEKING,
                 NodeFacts.Address.SAME,
-                new NodeFacts.Keys(certified, machine.certificate(), false, false, isLocked, cluster.isPresent()),
+                new NodeFacts.Keys(certificateRole, machine.certificate(), false, false, isLocked, cluster.isPresent()),
                 new NodeFacts.Disk(
-                        saysManager,
+                        isStoredAsManager,
                         false,
                         log().isPresent(),
                         log().map(replica -> new Membership.LogId(replica.id().toString(), 1)),
-                        hasRoom),
-                open.map(SimulatedMember::condition).orElse(whileStopped));
+                        hasDiskSpace),
+                open.map(SimulatedMember::condition).orElse(closedLogState));
     }
 
     private static Member condition(Replica open) {
@@ -154,9 +154,9 @@ final class SimulatedMember {
     }
 
     private void scheduleReconcile(Duration delay) {
-        long look = ++looks;
+        long generation = ++timerGeneration;
         world.schedule(delay, () -> {
-            if (look == looks) {
+            if (generation == timerGeneration) {
                 reconcile();
             }
         });
@@ -182,40 +182,40 @@ final class SimulatedMember {
         });
     }
 
-    private void perform(Step step, Consumer<Boolean> ended) {
+    private void perform(Step step, Consumer<Boolean> completion) {
         switch (step) {
-            case STORE_SEAT -> ended.accept(tryWrite(() -> saysManager = log().isPresent()));
-            case UNLOCK_KEYS -> ended.accept(tryWrite(() -> isLocked = false));
-            case ISSUE_CERTIFICATE -> ended.accept(tryWrite(() -> issueCertificate(machine.clock())));
-            case OPEN_LOG -> ended.accept(tryOpenLog());
+            case STORE_SEAT -> completion.accept(tryWrite(() -> isStoredAsManager = log().isPresent()));
+            case UNLOCK_KEYS -> completion.accept(tryWrite(() -> isLocked = false));
+            case ISSUE_CERTIFICATE -> completion.accept(tryWrite(() -> issueCertificate(machine.clock())));
+            case OPEN_LOG -> completion.accept(tryOpenLog());
             case CLOSE_LOG -> {
                 closeLog(Member.CLOSED);
-                ended.accept(true);
+                completion.accept(true);
             }
             case ERASE_LOG -> {
-                removeLog(all::erase);
-                ended.accept(true);
+                removeLog(replicas::erase);
+                completion.accept(true);
             }
             case CREATE_LOG ->
                 requestIntroduction(
-                        ended,
-                        told -> ended.accept(tryWrite(() -> {
-                            told.applyTo(all.create(manager));
+                        completion,
+                        introduction -> completion.accept(tryWrite(() -> {
+                            introduction.applyTo(replicas.create(manager));
                             tryOpenLog();
                         })));
             case REPLACE_LOG ->
-                requestIntroduction(ended, _ -> {
-                    removeLog(all::drop);
-                    ended.accept(true);
+                requestIntroduction(completion, _ -> {
+                    removeLog(replicas::drop);
+                    completion.accept(true);
                 });
             case ASK_FOR_VOTE ->
-                requestIntroduction(ended, told -> {
-                    told.applyTo(log().orElseThrow());
-                    requestMembership(log().orElseThrow(), ended);
+                requestIntroduction(completion, introduction -> {
+                    introduction.applyTo(log().orElseThrow());
+                    requestMembership(log().orElseThrow(), completion);
                 });
-            case GET_MANAGER_CERTIFICATE -> requestCertificate(Node.Role.MANAGER, ended);
-            case GET_WORKER_CERTIFICATE -> requestCertificate(Node.Role.WORKER, ended);
-            case RENEW_CERTIFICATE -> requestCertificate(certified, ended);
+            case GET_MANAGER_CERTIFICATE -> requestCertificate(Node.Role.MANAGER, completion);
+            case GET_WORKER_CERTIFICATE -> requestCertificate(Node.Role.WORKER, completion);
+            case RENEW_CERTIFICATE -> requestCertificate(certificateRole, completion);
             case ENTER,
                     LEAVE,
                     STAY_OUT,
@@ -230,14 +230,14 @@ final class SimulatedMember {
     }
 
     private boolean tryWrite(Runnable change) {
-        if (hasRoom) {
+        if (hasDiskSpace) {
             change.run();
         }
-        return hasRoom;
+        return hasDiskSpace;
     }
 
     private boolean tryOpenLog() {
-        closeLog(hasRoom ? Member.DAMAGED : Member.FULL_DISK);
+        closeLog(hasDiskSpace ? Member.DAMAGED : Member.FULL_DISK);
         return log().isPresent() && !isDamaged && tryWrite(log().orElseThrow()::open);
     }
 
@@ -250,27 +250,27 @@ final class SimulatedMember {
 
     /// Calls the manager of the agent's session, which may have been deposed without knowing it.
     private <A> void callLeader(
-            BiConsumer<SimulatedManagerRole, Consumer<Optional<A>>> serving,
-            Consumer<Boolean> ended,
-            Consumer<A> answered) {
+            BiConsumer<SimulatedManagerRole, Consumer<Optional<A>>> handler,
+            Consumer<Boolean> completion,
+            Consumer<A> onResponse) {
         if (agent.link().isEmpty()) {
-            ended.accept(false);
+            completion.accept(false);
             return;
         }
         SimulatedManagerRole leader = agent.link().get().manager();
-        all.network()
+        replicas.network()
                 .<Optional<A>>call(
                         machine,
                         leader.machine(),
                         reply -> {
                             if (leader.isLeading()) {
-                                serving.accept(leader, reply);
+                                handler.accept(leader, reply);
                             } else {
                                 reply.accept(Optional.empty());
                             }
                         },
-                        response -> response.ifPresentOrElse(answered, () -> ended.accept(false)),
-                        _ -> ended.accept(false));
+                        response -> response.ifPresentOrElse(onResponse, () -> completion.accept(false)),
+                        _ -> completion.accept(false));
     }
 
     private Node.Role roleAccordingTo(SimulatedManagerRole leader) {
@@ -290,10 +290,10 @@ final class SimulatedMember {
         }
     }
 
-    private void requestIntroduction(Consumer<Boolean> ended, Consumer<Introduction> told) {
+    private void requestIntroduction(Consumer<Boolean> completion, Consumer<Introduction> onIntroduction) {
         callLeader(
-                (leader, reply) -> all.confirmLeadership(leader, leads -> {
-                    Optional<Replica> found = all.of(leader.machine().id());
+                (leader, reply) -> replicas.confirmLeadership(leader, leads -> {
+                    Optional<Replica> found = replicas.of(leader.machine().id());
                     boolean isAdmitted = found.isPresent() && leads && roleAccordingTo(leader) == Node.Role.MANAGER;
                     reply.accept(
                             isAdmitted
@@ -301,11 +301,11 @@ final class SimulatedMember {
                                             replica.members(), replica.encryption().keys()))
                                     : Optional.empty());
                 }),
-                ended,
-                told);
+                completion,
+                onIntroduction);
     }
 
-    private void requestMembership(Replica joiner, Consumer<Boolean> ended) {
+    private void requestMembership(Replica joiner, Consumer<Boolean> completion) {
         var offer = new ManagerEvent.MemberOffered(
                 machine.id(), joiner.id().toString(), joiner.encryption().keys().newest());
         callLeader(
@@ -320,18 +320,18 @@ final class SimulatedMember {
                     leader.onEvent(offer);
                     reply.accept(Optional.of(true));
                 },
-                ended,
-                ended);
+                completion,
+                completion);
     }
 
-    private void requestCertificate(Node.Role role, Consumer<Boolean> ended) {
+    private void requestCertificate(Node.Role role, Consumer<Boolean> completion) {
         this.<Instant>callLeader(
                 (leader, reply) -> reply.accept(
                         roleAccordingTo(leader) == role ? Optional.of(leader.machine().clock()) : Optional.empty()),
-                ended,
-                issued -> ended.accept(issued.isBefore(machine.clock().plus(Duration.ofHours(1)))
+                completion,
+                issued -> completion.accept(issued.isBefore(machine.clock().plus(Duration.ofHours(1)))
                         && tryWrite(() -> {
-                            certified = role;
+                            certificateRole = role;
                             issueCertificate(issued);
                         })));
     }
@@ -342,11 +342,11 @@ final class SimulatedMember {
         NodeFacts facts = facts();
         boolean manages = node.isManager();
         boolean agrees =
-                all.committedMembers().stream().anyMatch(member -> member.node().equals(node.id())) == manages
+                replicas.committedMembers().stream().anyMatch(member -> member.node().equals(node.id())) == manages
                         && hasVote() == manages
-                        && certified == node.spec().role()
+                        && certificateRole == node.spec().role()
                         && machine.certificate().includes(world.now())
-                        && saysManager == manages
+                        && isStoredAsManager == manages
                         && log().isPresent() == manages
                         && facts.member() == (manages ? Member.LISTED : Member.CLOSED)
                         && (manages || !isLocked)

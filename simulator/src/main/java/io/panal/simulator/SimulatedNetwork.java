@@ -11,20 +11,20 @@ import java.util.function.Consumer;
 /// The network between the machines: who reaches whom, and how long it takes.
 final class SimulatedNetwork {
     /// The loss of a direction that is cut, per mille.
-    static final int ALL = 1000;
+    static final int TOTAL_LOSS = 1000;
 
-    private static final long SHORTEST_MILLIS = 1;
-    private static final long USUAL_MILLIS = 4;
-    private static final Duration CALL_LIMIT = Duration.ofSeconds(3);
+    private static final long DELAY_MILLIS_MIN = 1;
+    private static final long DEFAULT_DELAY_MILLIS_MAX = 4;
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
 
     private final World world;
-    private final List<List<SimulatedMachine>> islands = new ArrayList<>();
+    private final List<List<SimulatedMachine>> partitions = new ArrayList<>();
     /// Directions that lose messages, with the share that they lose, per mille.
     private final Map<Direction, Integer> losses = new HashMap<>();
 
-    private long longestMillis = USUAL_MILLIS;
+    private long delayMillisMax = DEFAULT_DELAY_MILLIS_MAX;
     private int lossPerMille;
-    private int doublePerMille;
+    private int duplicatePerMille;
 
     private record Direction(SimulatedMachine from, SimulatedMachine to) {}
 
@@ -34,8 +34,8 @@ final class SimulatedNetwork {
 
     /// Machines that are on no island can reach each other.
     void partition(List<List<SimulatedMachine>> parts) {
-        islands.clear();
-        parts.forEach(part -> islands.add(List.copyOf(part)));
+        partitions.clear();
+        parts.forEach(part -> partitions.add(List.copyOf(part)));
     }
 
     /// Loses messages in one direction only, until [#heal].
@@ -44,61 +44,61 @@ final class SimulatedNetwork {
     }
 
     void heal() {
-        islands.clear();
+        partitions.clear();
         losses.clear();
-        degrade(USUAL_MILLIS, 0);
+        degrade(DEFAULT_DELAY_MILLIS_MAX, 0);
     }
 
-    void degrade(long longest, int loss) {
-        longestMillis = longest;
-        lossPerMille = loss;
-        doublePerMille = loss;
+    void degrade(long latencyMillisMax, int faultsPerMille) {
+        delayMillisMax = latencyMillisMax;
+        lossPerMille = faultsPerMille;
+        duplicatePerMille = faultsPerMille;
     }
 
     /// Sends a question and its answer. Either may be lost, late or duplicated.
     ///
-    /// @param asked gets the question and a callback for the answer
-    /// @param failed runs with true if the other host refused the connection, so nobody has read the question
+    /// @param handler gets the question and a callback for the answer
+    /// @param onFailure runs with true if the other host refused the connection, so nobody has read the question
     <A> void call(
             SimulatedMachine from,
             SimulatedMachine to,
-            Consumer<Consumer<A>> asked,
-            Consumer<A> answered,
-            Consumer<Boolean> failed) {
-        int life = from.incarnation();
+            Consumer<Consumer<A>> handler,
+            Consumer<A> onResponse,
+            Consumer<Boolean> onFailure) {
+        int incarnation = from.incarnation();
         AtomicBoolean isOver = new AtomicBoolean();
-        Consumer<Runnable> once = deed -> {
-            if (from.isRunningIncarnation(life) && isOver.compareAndSet(false, true)) {
-                deed.run();
+        Consumer<Runnable> once = action -> {
+            if (from.isRunningIncarnation(incarnation) && isOver.compareAndSet(false, true)) {
+                action.run();
             }
         };
-        world.schedule(CALL_LIMIT, () -> once.accept(() -> failed.accept(false)));
+        world.schedule(CALL_TIMEOUT, () -> once.accept(() -> onFailure.accept(false)));
         if (!delivers(from, to) || !from.trusts(to)) {
             return;
         }
-        int times = world.happens(doublePerMille) ? 2 : 1;
+        int times = world.happens(duplicatePerMille) ? 2 : 1;
         for (int time = 0; time < times; time++) {
-            world.schedule(randomDelay().multipliedBy(to.slowness()), () -> deliverRequest(from, to, asked, answered, failed, once));
+            world.schedule(randomDelay().multipliedBy(to.slowness()), () -> deliverRequest(from, to, handler, onResponse, onFailure, once));
         }
     }
 
     private <A> void deliverRequest(
             SimulatedMachine from,
             SimulatedMachine to,
-            Consumer<Consumer<A>> asked,
-            Consumer<A> answered,
-            Consumer<Boolean> failed,
+            Consumer<Consumer<A>> handler,
+            Consumer<A> onResponse,
+            Consumer<Boolean> onFailure,
             Consumer<Runnable> once) {
         if (!to.isUp()) {
             // The kernel refuses the connection, if the host has power.
             if (isHostReachable(to, from)) {
-                world.schedule(randomDelay(), () -> once.accept(() -> failed.accept(true)));
+                world.schedule(randomDelay(), () -> once.accept(() -> onFailure.accept(true)));
             }
             return;
         }
-        asked.accept(response -> {
+        handler.accept(response -> {
             if (delivers(to, from)) {
-                world.schedule(randomDelay().multipliedBy(from.slowness()), () -> once.accept(() -> answered.accept(response)));
+                world.schedule(randomDelay().multipliedBy(from.slowness()), () -> once.accept(() -> onResponse.accept(response)));
             }
         });
     }
@@ -123,7 +123,7 @@ final class SimulatedNetwork {
     }
 
     private boolean isConnected(SimulatedMachine one, SimulatedMachine other) {
-        return partitionIndexOf(one) == partitionIndexOf(other) && loss(one, other) < ALL && loss(other, one) < ALL;
+        return partitionIndexOf(one) == partitionIndexOf(other) && loss(one, other) < TOTAL_LOSS && loss(other, one) < TOTAL_LOSS;
     }
 
     private int loss(SimulatedMachine from, SimulatedMachine to) {
@@ -131,8 +131,8 @@ final class SimulatedNetwork {
     }
 
     private int partitionIndexOf(SimulatedMachine machine) {
-        for (int i = 0; i < islands.size(); i++) {
-            if (islands.get(i).contains(machine)) {
+        for (int i = 0; i < partitions.size(); i++) {
+            if (partitions.get(i).contains(machine)) {
                 return i;
             }
         }
@@ -140,7 +140,7 @@ final class SimulatedNetwork {
     }
 
     Duration randomDelay() {
-        return world.randomDuration(SHORTEST_MILLIS, longestMillis);
+        return world.randomDuration(DELAY_MILLIS_MIN, delayMillisMax);
     }
 
     /// Whether a message sent now is lost.

@@ -20,7 +20,7 @@ final class SimulatedStandbys {
     private final World world;
     private final SimulatedMachine machine;
     private final VolumeInvariants invariants;
-    private final BiConsumer<Duration, Runnable> later;
+    private final BiConsumer<Duration, Runnable> scheduler;
 
     /// On the disk, by their volumes and standbys.
     private final Map<String, StandbyCopy> copies = new TreeMap<>();
@@ -32,13 +32,13 @@ final class SimulatedStandbys {
 
     record StandbyCopy(SimulatedVolumes.Copy copy, long round, Instant capturedAt) {}
 
-    /// @param later runs something after a delay, unless the daemon has ended by then
+    /// @param scheduler runs something after a delay, unless the daemon has ended by then
     SimulatedStandbys(
-            World world, SimulatedMachine machine, VolumeInvariants invariants, BiConsumer<Duration, Runnable> later) {
+            World world, SimulatedMachine machine, VolumeInvariants invariants, BiConsumer<Duration, Runnable> scheduler) {
         this.world = world;
         this.machine = machine;
         this.invariants = invariants;
-        this.later = later;
+        this.scheduler = scheduler;
     }
 
     void onDaemonExit() {
@@ -72,7 +72,7 @@ final class SimulatedStandbys {
         String round = keep.standby() + keep.round();
         if (keep.source().isPresent() && rounds.putIfAbsent(round, Optional.empty()) == null) {
             Duration delay = randomStepDelay();
-            later.accept(delay, () -> runRound(keep, delay));
+            scheduler.accept(delay, () -> runRound(keep, delay));
         }
         return rounds.getOrDefault(round, Optional.empty())
                 .or(() -> has(order.volume(), keep.standby())
@@ -107,9 +107,9 @@ final class SimulatedStandbys {
                     .ifPresent(copy ->
                             journal.put(order.volume() + keep.standby(), new StandbyCopy(copy, keep.round(), world.now())));
         }
-        boolean isWhole = journal.size() == ordersOf(keep).size();
-        later.accept(randomStepDelay(), () -> {
-            boolean commits = isWhole
+        boolean isComplete = journal.size() == ordersOf(keep).size();
+        scheduler.accept(randomStepDelay(), () -> {
+            boolean commits = isComplete
                     && !ordersOf(keep).isEmpty()
                     && !journal.isEmpty()
                     && journal.keySet().stream()
@@ -118,7 +118,7 @@ final class SimulatedStandbys {
             if (commits) {
                 copies.putAll(journal);
             }
-            VolumeReports.OrderStatus end = commits
+            VolumeReports.OrderStatus result = commits
                     ? new VolumeReports.RoundDone(
                             keep.standby(),
                             keep.round(),
@@ -126,9 +126,9 @@ final class SimulatedStandbys {
                             after.dividedBy(4),
                             "",
                             journal.values().stream()
-                                    .allMatch(whole -> whole.copy().rows() == 0))
+                                    .allMatch(standbyCopy -> standbyCopy.copy().rows() == 0))
                     : new VolumeReports.RoundFailed(keep.standby(), keep.round(), "the copy broke off", false);
-            later.accept(randomStepDelay(), () -> rounds.put(keep.standby() + keep.round(), Optional.of(end)));
+            scheduler.accept(randomStepDelay(), () -> rounds.put(keep.standby() + keep.round(), Optional.of(result)));
         });
     }
 }

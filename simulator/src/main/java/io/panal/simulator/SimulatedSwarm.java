@@ -288,9 +288,9 @@ public final class SimulatedSwarm {
         world.markActivity();
     }
 
-    /// @param islands groups of machines that can reach only each other; the remaining machines are one more group
-    public void partition(List<List<SimulatedMachine>> islands) {
-        network.partition(islands);
+    /// @param groups groups of machines that can reach only each other; the remaining machines are one more group
+    public void partition(List<List<SimulatedMachine>> groups) {
+        network.partition(groups);
         cutLinks();
     }
 
@@ -391,45 +391,45 @@ public final class SimulatedSwarm {
     /// Updates a manager's state to the leader's.
     ///
     /// @throws InvariantViolation if something that was acknowledged before is missing then
-    void read(SimulatedManagerRole manager, Duration timeout, Consumer<Response> answered) {
-        long known = acknowledged.newestVersion();
-        long copy = manager.stateResets();
+    void read(SimulatedManagerRole manager, Duration timeout, Consumer<Response> callback) {
+        long acknowledgedVersion = acknowledged.newestVersion();
+        long resetsBefore = manager.stateResets();
         PendingRequest.begin(this, manager, LeaderRequest.forCatchUp(world.now().plus(timeout)), response -> {
             if (response instanceof Response.Done
-                    && manager.stateResets() == copy
-                    && manager.view().version() < known) {
+                    && manager.stateResets() == resetsBefore
+                    && manager.view().version() < acknowledgedVersion) {
                 throw new InvariantViolation("a read shows all that was acknowledged before it: %s shows %d, not %d"
-                        .formatted(manager.machine(), manager.view().version(), known));
+                        .formatted(manager.machine(), manager.view().version(), acknowledgedVersion));
             }
-            answered.accept(response);
+            callback.accept(response);
         });
     }
 
     /// Sends a request to a manager, which may pass it to the leader, and runs until it is answered.
-    Response await(SimulatedManagerRole by, Command command) {
+    Response await(SimulatedManagerRole manager, Command command) {
         List<Response> responses = new ArrayList<>();
-        submit(by, command, responses::add);
+        submit(manager, command, responses::add);
         boolean _ = world.runUntil(() -> !responses.isEmpty(), TIMEOUT);
         if (responses.isEmpty()) {
             return Responses.NO_LEADER;
         }
         if (responses.getFirst() instanceof Response.Done done) {
-            boolean _ = world.runUntil(() -> by.view().version() >= done.version(), TIMEOUT);
+            boolean _ = world.runUntil(() -> manager.view().version() >= done.version(), TIMEOUT);
         }
         return responses.getFirst();
     }
 
     /// Sends a request without waiting.
     ///
-    /// @param answered gets the answer, or is never called
-    void submit(SimulatedManagerRole by, Command command, Consumer<Response> answered) {
+    /// @param callback gets the answer, or is never called
+    void submit(SimulatedManagerRole manager, Command command, Consumer<Response> callback) {
         acknowledged.recordRequest(command, log.view());
-        Consumer<Response> heard = response -> {
+        Consumer<Response> recordingCallback = response -> {
             acknowledged.recordResponse(command, response, log.view());
             world.markActivity();
-            answered.accept(response);
+            callback.accept(response);
         };
-        PendingRequest.begin(this, by, LeaderRequest.forCommand(command, world.now().plus(TIMEOUT)), heard);
+        PendingRequest.begin(this, manager, LeaderRequest.forCommand(command, world.now().plus(TIMEOUT)), recordingCallback);
     }
 
     /// All tasks with running containers, on any machine.

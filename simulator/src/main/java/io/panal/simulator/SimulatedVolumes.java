@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 /// A machine's pinned volumes, whose content is a number of rows. [VolumeCustody] decides what happens to them, as
 /// in the daemon. They survive a power loss; the work on them does not survive the daemon.
 final class SimulatedVolumes {
-    private static final Duration ROUND = Duration.ofMillis(500);
-    private static final int FAILURES_PER_MILLE = 30;
+    private static final Duration RECONCILE_INTERVAL = Duration.ofMillis(500);
+    private static final int TRANSFER_FAILURES_PER_MILLE = 30;
 
     private final World world;
     private final SimulatedNetwork network;
@@ -33,7 +33,7 @@ final class SimulatedVolumes {
     private final Map<String, Copy> copies = new TreeMap<>();
 
     /// Verified copies, by their volumes and transfers.
-    private final Map<String, Copy> arrived = new TreeMap<>();
+    private final Map<String, Copy> receivedCopies = new TreeMap<>();
 
     /// The tasks that run with pinned volumes.
     private final Map<Id<Task>, Assignment> running = new TreeMap<>();
@@ -43,14 +43,14 @@ final class SimulatedVolumes {
     private final Map<String, Long> arrivedRows = new TreeMap<>();
 
     private List<VolumeOrder> orders = List.of();
-    private List<VolumeReports.Report> told = List.of();
+    private List<VolumeReports.Report> lastReports = List.of();
     private Optional<Long> freeBytes = Optional.empty();
-    private boolean isWaking;
+    private boolean isReconcileScheduled;
     private Instant lastWriteAt = Instant.EPOCH;
 
     record Copy(Id<Volume> volume, long epoch, boolean isFrozen, VolumeInvariants.Lineage data, long rows) {
-        Copy withFrozen(boolean is) {
-            return new Copy(volume, epoch, is, data, rows);
+        Copy withFrozen(boolean frozen) {
+            return new Copy(volume, epoch, frozen, data, rows);
         }
     }
 
@@ -76,18 +76,18 @@ final class SimulatedVolumes {
     /// From now on the disk has this much room for more volumes.
     void reportFreeSpace(long bytes) {
         freeBytes = Optional.of(bytes);
-        leader.accept(new VolumeReports(told, Map.of(), freeBytes, List.of()));
+        leader.accept(new VolumeReports(lastReports, Map.of(), freeBytes, List.of()));
     }
 
     void onDaemonExit() {
         orders = List.of();
         jobs.clear();
         standbys.onDaemonExit();
-        isWaking = false;
+        isReconcileScheduled = false;
     }
 
     void onSessionOpened() {
-        told = List.of();
+        lastReports = List.of();
     }
 
     void onOrders(List<VolumeOrder> next) {
@@ -181,7 +181,7 @@ final class SimulatedVolumes {
                         .orElse(0L),
                 held.filter(Copy::isFrozen).isPresent(),
                 order.role() instanceof VolumeOrder.Own owned
-                        && (arrived.containsKey(order.volume() + owned.arrival())
+                        && (receivedCopies.containsKey(order.volume() + owned.arrival())
                                 || standbys.has(order.volume(), owned.arrival())),
                 false,
                 false);
@@ -190,7 +190,7 @@ final class SimulatedVolumes {
     private void reconcile() {
         List<VolumeReports.Report> reports = new ArrayList<>();
         for (VolumeOrder order : orders) {
-            Optional<VolumeReports.OrderStatus> news = switch (order.role()) {
+            Optional<VolumeReports.OrderStatus> status = switch (order.role()) {
                 case VolumeOrder.Receive receive -> receive(order, receive);
                 case VolumeOrder.KeepStandby keep -> standbys.reconcile(order, keep);
                 case VolumeOrder.DeleteStandby(String id) -> {
@@ -199,23 +199,23 @@ final class SimulatedVolumes {
                 }
                 case VolumeOrder.Own _, VolumeOrder.Hold _, VolumeOrder.Release _ -> applyCustodySteps(order);
             };
-            news.ifPresent(latest -> reports.add(new VolumeReports.Report(
+            status.ifPresent(latest -> reports.add(new VolumeReports.Report(
                     order.volume(), order.epoch(), latest, machine.disk().fault())));
             checkFailback(order)
                     .ifPresent(result -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), result)));
             if (order.role() instanceof VolumeOrder.Own owner
-                    && news.filter(VolumeReports.Kept.class::isInstance).isPresent()) {
+                    && status.filter(VolumeReports.Kept.class::isInstance).isPresent()) {
                 backUp(order.name(), owner)
                         .ifPresent(end -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), end)));
             }
         }
-        if (!reports.equals(told)) {
-            told = reports;
+        if (!reports.equals(lastReports)) {
+            lastReports = reports;
             leader.accept(new VolumeReports(reports, Map.of(), freeBytes, List.of()));
         }
-        if (!isWaking && !orders.isEmpty()) {
-            isWaking = true;
-            scheduleAndReconcile(ROUND, () -> isWaking = false);
+        if (!isReconcileScheduled && !orders.isEmpty()) {
+            isReconcileScheduled = true;
+            scheduleAndReconcile(RECONCILE_INTERVAL, () -> isReconcileScheduled = false);
         }
     }
 
@@ -235,11 +235,11 @@ final class SimulatedVolumes {
                                 new Volume.Progress(0, 0, true)));
     }
 
-    private void scheduleAndReconcile(Duration delay, Runnable deed) {
-        int life = machine.incarnation();
+    private void scheduleAndReconcile(Duration delay, Runnable action) {
+        int incarnation = machine.incarnation();
         world.schedule(delay, () -> {
-            if (machine.isRunningIncarnation(life)) {
-                deed.run();
+            if (machine.isRunningIncarnation(incarnation)) {
+                action.run();
                 reconcile();
             }
         });
@@ -277,7 +277,7 @@ final class SimulatedVolumes {
                 String arrival = ((VolumeOrder.Own) order.role()).arrival();
                 Optional<SimulatedStandbys.StandbyCopy> standby = standbys.remove(order.volume(), arrival);
                 Copy whole = standby.map(SimulatedStandbys.StandbyCopy::copy)
-                        .orElseGet(() -> Objects.requireNonNull(arrived.remove(order.volume() + arrival)));
+                        .orElseGet(() -> Objects.requireNonNull(receivedCopies.remove(order.volume() + arrival)));
                 VolumeInvariants.Lineage data =
                         standby.map(used -> invariants.onFailover(arrival, used)).orElse(whole.data());
                 copies.put(name, new Copy(order.volume(), order.epoch(), false, data, whole.rows()));
@@ -336,12 +336,12 @@ final class SimulatedVolumes {
         if (jobs.putIfAbsent(job, Optional.empty()) == null) {
             scheduleAndReconcile(world.randomDuration(300, 3000).multipliedBy(machine.slowness()), () -> {
                 boolean isLast = receive.phase() == Volume.Phase.FINISHING;
-                Optional<Copy> sent = Optional.ofNullable(arrived.get(key))
+                Optional<Copy> sent = Optional.ofNullable(receivedCopies.get(key))
                         .or(() -> invariants
                                 .diskOf(source.node())
                                 .send(order.name(), ownership -> allows(ownership, receive), machine));
                 if (isLast) {
-                    sent.ifPresent(whole -> arrived.put(key, whole));
+                    sent.ifPresent(whole -> receivedCopies.put(key, whole));
                 }
                 jobs.put(
                         job,
@@ -375,7 +375,7 @@ final class SimulatedVolumes {
                 && machine.disk().isReadable()
                 && to.disk() == DiskState.HEALTHY
                 && network.reaches(to, machine)
-                && !world.happens(FAILURES_PER_MILLE);
+                && !world.happens(TRANSFER_FAILURES_PER_MILLE);
         return arrives ? copy(name) : Optional.empty();
     }
 }

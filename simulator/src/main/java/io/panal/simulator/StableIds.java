@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 /// A label is as long as its id, so that columns keep their width.
 final class StableIds {
     private static final Pattern ID = Pattern.compile("\\b[0-9a-z]{12}(?:[0-9a-z]{13})?\\b");
-    private static final int SHORT = 12;
+    private static final int SHORT_ID_LENGTH = 12;
 
-    private final Map<String, String> known = new TreeMap<>();
+    private final Map<String, String> fullIds = new TreeMap<>();
     private final Map<String, Integer> numbers = new TreeMap<>();
 
     /// Learns all existing ids.
@@ -23,15 +23,15 @@ final class StableIds {
         for (Kind<?> kind : Kind.ALL) {
             for (Stored<?> object : view.table(kind).all()) {
                 String id = object.id().value();
-                known.put(id, id);
-                known.put(id.substring(0, SHORT), id);
+                fullIds.put(id, id);
+                fullIds.put(id.substring(0, SHORT_ID_LENGTH), id);
             }
         }
     }
 
     String replaceIds(String text) {
         return ID.matcher(text).replaceAll(found -> {
-            String id = known.get(found.group());
+            String id = fullIds.get(found.group());
             return Matcher.quoteReplacement(
                     id == null ? found.group() : label(id, found.group().length()));
         });

@@ -28,18 +28,18 @@ import java.util.regex.Pattern;
 /// The first line describes the cluster. A line after `> ` is a command: a real one without `docker` or `panal`, or
 /// one that causes a fault. Lines after `#` are comments.
 public final class Transcript {
-    private static final Pattern CLUSTER = Pattern.compile("nodes (\\d+) managers?(?:, (\\d+) workers?)?");
-    private static final Pattern SPAN = Pattern.compile("(\\d+)(ms|s|m|h)");
+    private static final Pattern CLUSTER_LINE = Pattern.compile("nodes (\\d+) managers?(?:, (\\d+) workers?)?");
+    private static final Pattern DURATION = Pattern.compile("(\\d+)(ms|s|m|h)");
     private static final String PROMPT = "> ";
 
     private final SimulatedSwarm swarm;
     private final Cli cli;
     private final StableIds labels = new StableIds();
-    private String place;
+    private String currentHost;
 
     private Transcript(SimulatedSwarm swarm) {
         this.swarm = swarm;
-        this.place = swarm.machines().getFirst().name();
+        this.currentHost = swarm.machines().getFirst().name();
         this.cli = new Cli(
                 List.of(),
                 new Dependencies(
@@ -54,7 +54,7 @@ public final class Transcript {
         StringBuilder written = new StringBuilder();
         Optional<Transcript> running = Optional.empty();
         for (String line : text.lines().toList()) {
-            Matcher cluster = CLUSTER.matcher(line);
+            Matcher cluster = CLUSTER_LINE.matcher(line);
             if (cluster.matches()) {
                 running = Optional.of(new Transcript(swarm(cluster, seed)));
                 written.append(line).append("\n\n");
@@ -85,7 +85,7 @@ public final class Transcript {
             case "docker", "panal" -> runCli(rest);
             case "settle" -> runWithoutOutput(swarm::settle);
             case "advance" -> runWithoutOutput(() -> swarm.world().advance(parseDuration(rest.getFirst())));
-            case "on" -> runWithoutOutput(() -> place = machine(rest.getFirst()).name());
+            case "on" -> runWithoutOutput(() -> currentHost = machine(rest.getFirst()).name());
             case "crash" -> runWithoutOutput(() -> swarm.crash(machine(rest.getFirst())));
             case "restart" -> runWithoutOutput(() -> swarm.restart(machine(rest.getFirst())));
             case "partition" -> runWithoutOutput(() -> swarm.partition(parsePartitions(rest)));
@@ -96,8 +96,8 @@ public final class Transcript {
         };
     }
 
-    private static String runWithoutOutput(Runnable deed) {
-        deed.run();
+    private static String runWithoutOutput(Runnable action) {
+        action.run();
         return "";
     }
 
@@ -106,7 +106,7 @@ public final class Transcript {
         var stream = new PrintStream(printed, true, StandardCharsets.UTF_8);
         int exitCode = cli.run(
                 words,
-                Map.of("DOCKER_HOST", "tcp://" + place, "HOME", "/nowhere"),
+                Map.of("DOCKER_HOST", "tcp://" + currentHost, "HOME", "/nowhere"),
                 new Streams(InputStream.nullInputStream(), stream, stream, false));
         labels.registerIds(swarm.view());
         String text = labels.replaceIds(printed.toString(StandardCharsets.UTF_8));
@@ -138,16 +138,16 @@ public final class Transcript {
     }
 
     private List<List<SimulatedMachine>> parsePartitions(List<String> words) {
-        List<List<SimulatedMachine>> islands = new ArrayList<>();
-        islands.add(new ArrayList<>());
+        List<List<SimulatedMachine>> groups = new ArrayList<>();
+        groups.add(new ArrayList<>());
         for (String word : words) {
             if (word.equals("|")) {
-                islands.add(new ArrayList<>());
+                groups.add(new ArrayList<>());
             } else {
-                islands.getLast().add(machine(word));
+                groups.getLast().add(machine(word));
             }
         }
-        return islands;
+        return groups;
     }
 
     /// @param name such as `web.1`
@@ -189,7 +189,7 @@ public final class Transcript {
     }
 
     private static Duration parseDuration(String text) {
-        Matcher span = SPAN.matcher(text);
+        Matcher span = DURATION.matcher(text);
         if (!span.matches()) {
             throw new IllegalArgumentException("not a duration: " + text);
         }

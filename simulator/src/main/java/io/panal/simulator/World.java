@@ -14,20 +14,20 @@ import java.util.function.BooleanSupplier;
 public final class World {
     static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
 
-    private final PriorityQueue<ScheduledEvent> future =
+    private final PriorityQueue<ScheduledEvent> eventQueue =
             new PriorityQueue<>(Comparator.comparing(ScheduledEvent::at).thenComparingLong(ScheduledEvent::number));
-    private final SplittableRandom chance;
+    private final SplittableRandom random;
     private final IdGenerator names;
     private Instant now = BEGINNING;
-    private Instant lastStir = BEGINNING;
-    private long numbers;
-    private int underway;
+    private Instant lastActivityAt = BEGINNING;
+    private long lastSequenceNumber;
+    private int pendingWorkCount;
 
     private record ScheduledEvent(Instant at, long number, Runnable action) {}
 
     public World(long seed) {
-        this.chance = new SplittableRandom(seed);
-        this.names = new IdGenerator(chance.nextLong());
+        this.random = new SplittableRandom(seed);
+        this.names = new IdGenerator(random.nextLong());
     }
 
     public Instant now() {
@@ -36,7 +36,7 @@ public final class World {
 
     /// Only for this world: each number drawn changes all later ones.
     SplittableRandom random() {
-        return chance;
+        return random;
     }
 
     /// A new unique name: 25 characters in base 36.
@@ -45,36 +45,36 @@ public final class World {
     }
 
     boolean happens(int perMille) {
-        return perMille > 0 && chance.nextInt(1000) < perMille;
+        return perMille > 0 && random.nextInt(1000) < perMille;
     }
 
     Duration randomDuration(long leastMillis, long mostMillis) {
-        return Duration.ofMillis(chance.nextLong(leastMillis, mostMillis + 1));
+        return Duration.ofMillis(random.nextLong(leastMillis, mostMillis + 1));
     }
 
-    void schedule(Duration delay, Runnable deed) {
-        numbers++;
-        future.add(new ScheduledEvent(now.plus(delay), numbers, deed));
+    void schedule(Duration delay, Runnable action) {
+        lastSequenceNumber++;
+        eventQueue.add(new ScheduledEvent(now.plus(delay), lastSequenceNumber, action));
     }
 
     /// Schedules work that somebody waits for: the world is not idle before it is done.
-    void scheduleWork(Duration delay, Runnable deed) {
-        underway++;
+    void scheduleWork(Duration delay, Runnable action) {
+        pendingWorkCount++;
         schedule(delay, () -> {
-            underway--;
+            pendingWorkCount--;
             markActivity();
-            deed.run();
+            action.run();
         });
     }
 
     /// Something happened that callers may wait for.
     void markActivity() {
-        lastStir = now;
+        lastActivityAt = now;
     }
 
     public void advance(Duration duration) {
         Instant end = now.plus(duration);
-        while (!future.isEmpty() && !future.element().at().isAfter(end)) {
+        while (!eventQueue.isEmpty() && !eventQueue.element().at().isAfter(end)) {
             runNextEvent();
         }
         now = end;
@@ -84,7 +84,7 @@ public final class World {
     public boolean runUntil(BooleanSupplier condition, Duration timeout) {
         Instant end = now.plus(timeout);
         while (!condition.getAsBoolean()) {
-            if (future.isEmpty() || future.element().at().isAfter(end)) {
+            if (eventQueue.isEmpty() || eventQueue.element().at().isAfter(end)) {
                 now = end;
                 return condition.getAsBoolean();
             }
@@ -97,12 +97,12 @@ public final class World {
     ///
     /// @return whether this took less than the time limit
     public boolean settle(Duration quiet, Duration timeout) {
-        return runUntil(() -> underway == 0 && !lastStir.plus(quiet).isAfter(now), timeout);
+        return runUntil(() -> pendingWorkCount == 0 && !lastActivityAt.plus(quiet).isAfter(now), timeout);
     }
 
     private void runNextEvent() {
-        ScheduledEvent happening = future.remove();
-        now = happening.at();
-        happening.action().run();
+        ScheduledEvent event = eventQueue.remove();
+        now = event.at();
+        event.action().run();
     }
 }

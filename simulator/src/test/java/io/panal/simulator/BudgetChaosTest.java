@@ -56,7 +56,7 @@ class BudgetChaosTest {
     }
 
     private static final class History {
-        private final SplittableRandom chance;
+        private final SplittableRandom random;
         private final World world;
         private final SimulatedSwarm swarm;
         private final VolumeUser user;
@@ -65,9 +65,9 @@ class BudgetChaosTest {
         private final int limit;
 
         History(long seed) {
-            chance = new SplittableRandom(seed);
+            random = new SplittableRandom(seed);
             world = new World(seed);
-            swarm = SimulatedSwarm.of(world, 3, chance.nextInt(2));
+            swarm = SimulatedSwarm.of(world, 3, random.nextInt(2));
             user = new VolumeUser(swarm);
             isGlobal = seed % 5 == 0;
             hasVolumes = seed % 5 > 1;
@@ -90,8 +90,8 @@ class BudgetChaosTest {
             return user.deployCommand(VolumeUser.withBudget(
                     VolumeUser.spec("db", image, isGlobal ? 0 : replicas, "", mounts),
                     limit,
-                    chance.nextBoolean() ? "start-first" : "stop-first",
-                    chance.nextInt(3)));
+                    random.nextBoolean() ? "start-first" : "stop-first",
+                    random.nextInt(3)));
         }
 
         private Service service() {
@@ -107,9 +107,9 @@ class BudgetChaosTest {
             long waits = 0;
             for (int step = 0; step < 14; step++) {
                 actAsUser();
-                world.advance(Duration.ofMillis(chance.nextLong(3_000)));
+                world.advance(Duration.ofMillis(random.nextLong(3_000)));
                 injectFault();
-                world.advance(Duration.ofMillis(chance.nextLong(chance.nextInt(4) == 0 ? 20_000 : 4_000)));
+                world.advance(Duration.ofMillis(random.nextLong(random.nextInt(4) == 0 ? 20_000 : 4_000)));
                 waits += BudgetWaits.of(service(), swarm.view()).isEmpty() ? 0 : 1;
             }
             heal();
@@ -147,13 +147,13 @@ class BudgetChaosTest {
         }
 
         private <T> T pickRandom(List<T> all) {
-            return all.get(chance.nextInt(all.size()));
+            return all.get(random.nextInt(all.size()));
         }
 
         private void actAsUser() {
             Service known = service();
-            String volume = "data-" + chance.nextInt(1, 4);
-            switch (chance.nextInt(13)) {
+            String volume = "data-" + random.nextInt(1, 4);
+            switch (random.nextInt(13)) {
                 case 0, 1, 2 ->
                     submit(deploy(
                             pickRandom(List.of("db:1", "db:2", "slow:1", "slow:2", "sick", "never", "crash")),
@@ -178,7 +178,7 @@ class BudgetChaosTest {
         }
 
         private void injectFault() {
-            switch (chance.nextInt(9)) {
+            switch (random.nextInt(9)) {
                 case 0, 1 -> pickRandom(List.of(HostFault.values())).apply(swarm, pickRandom(swarm.machines()));
                 case 2 ->
                     user.liveTasks("db").stream()

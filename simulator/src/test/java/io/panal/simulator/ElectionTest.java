@@ -27,16 +27,16 @@ class ElectionTest {
     @ParameterizedTest(name = "a message takes up to {0} ms: a leader after {1} s at most")
     @CsvSource({"4, 3", "250, 6", "1000, 25"})
     void managersThatStartTogetherElectALeaderAtAnyMessageLatency(long slowest, long limitSeconds) {
-        List<Duration> took = new ArrayList<>();
+        List<Duration> durations = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
             SimulatedSwarm swarm = SimulatedSwarm.withRaft(new World(seed), 3, 1);
             swarm.network().degrade(slowest, 0);
             List<SimulatedManagerRole> managers = swarm.managers();
             managers.forEach(manager -> swarm.stopDaemon(manager.machine()));
             managers.forEach(manager -> swarm.restart(manager.machine()));
-            took.add(timeUntilLeader(swarm));
+            durations.add(timeUntilLeader(swarm));
         }
-        assertThat(took).allMatch(each -> each.compareTo(Duration.ofSeconds(limitSeconds)) <= 0);
+        assertThat(durations).allMatch(duration -> duration.compareTo(Duration.ofSeconds(limitSeconds)) <= 0);
     }
 
     @ParameterizedTest
@@ -54,25 +54,25 @@ class ElectionTest {
 
     @Test
     void aLeaderWithoutPowerIsReplacedBeforeRaftsElectionTimeout() {
-        List<Duration> took = new ArrayList<>();
+        List<Duration> durations = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
             SimulatedSwarm swarm = SimulatedSwarm.withRaft(new World(seed), 3, 1);
             swarm.world().advance(Duration.ofMillis(100 * seed));
             swarm.crash(swarm.log().leader().orElseThrow().machine());
-            took.add(timeUntilLeader(swarm));
+            durations.add(timeUntilLeader(swarm));
         }
-        assertThat(took).allMatch(each -> each.compareTo(Duration.ofSeconds(6)) <= 0);
+        assertThat(durations).allMatch(duration -> duration.compareTo(Duration.ofSeconds(6)) <= 0);
     }
 
     @Test
     void aLeaderThatDiesIsSucceededByOneElection() {
-        List<Duration> took = new ArrayList<>();
+        List<Duration> durations = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
             SimulatedSwarm swarm = SimulatedSwarm.withRaft(new World(seed), 3, 1);
             swarm.network().degrade(300, 0);
             swarm.stopDaemon(swarm.log().leader().orElseThrow().machine());
-            took.add(timeUntilLeader(swarm));
+            durations.add(timeUntilLeader(swarm));
         }
-        assertThat(took).allMatch(each -> each.compareTo(Duration.ofMillis(3_500)) <= 0);
+        assertThat(durations).allMatch(duration -> duration.compareTo(Duration.ofMillis(3_500)) <= 0);
     }
 }

@@ -29,7 +29,7 @@ class FailoverTableTest {
     private final SimulatedMachine standby = scenario.standby().orElseThrow();
     private final List<SimulatedMachine> managers = swarm.machines().subList(0, 3);
     private boolean clientsReachOwner = true;
-    private int secondsAway;
+    private int outageSeconds;
 
     static Stream<Arguments> rows() throws IOException {
         return Files.readAllLines(Path.of("../docs/reference/standby.md")).stream()
@@ -55,7 +55,7 @@ class FailoverTableTest {
                 .isEqualTo(loss);
         assertThat(scenario.isServed()).isEqualTo(!outage.matches("until (you act|either is back)"));
         if (!outage.startsWith("until")) {
-            assertThat(secondsAway).isLessThanOrEqualTo(Integer.parseInt(outage.replace(" s", "")));
+            assertThat(outageSeconds).isLessThanOrEqualTo(Integer.parseInt(outage.replace(" s", "")));
         }
     }
 
@@ -79,7 +79,7 @@ class FailoverTableTest {
 
     private String describeAction(Id<Task> firstTask) {
         if (scenario.user.volume(DatabaseScenario.VOLUME).home().epoch() == 1) {
-            return swarm.runningTasks().contains(firstTask) && secondsAway == 0 ? "runs on" : "waits";
+            return swarm.runningTasks().contains(firstTask) && outageSeconds == 0 ? "runs on" : "waits";
         }
         if (!scenario.owner().equals(standby)) {
             return scenario.owner().equals(owner) ? "gives back" : "moves";
@@ -101,7 +101,7 @@ class FailoverTableTest {
                 restartAfter(60, standby);
             }
             case "cut off from the owner for 6 minutes" -> {
-                swarm.drop(swarm.machines().subList(3, 6), List.of(owner), SimulatedNetwork.ALL);
+                swarm.drop(swarm.machines().subList(3, 6), List.of(owner), SimulatedNetwork.TOTAL_LOSS);
                 advanceSeconds(360);
             }
             case "cannot start the service" -> {
@@ -216,7 +216,7 @@ class FailoverTableTest {
         for (int second = 0; second < seconds; second++) {
             scenario.invariants.advance(Duration.ofSeconds(1));
             boolean isReached = clientsReachOwner || !scenario.owner().equals(owner);
-            secondsAway += scenario.isServed() && isReached ? 0 : 1;
+            outageSeconds += scenario.isServed() && isReached ? 0 : 1;
         }
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The scheduler, standbys, moves, `what-if` and `doctor` agree about a node that lacks a bind source.
 class HostRequirementsTest {
     private static final String PATH = "/srv/certs";
-    private static final String LACK = "lacks the bind source " + PATH;
+    private static final String MISSING_SOURCE_MESSAGE = "lacks the bind source " + PATH;
     private static final String DATABASE = """
             services:
               db:
@@ -62,7 +62,7 @@ class HostRequirementsTest {
 
         assertThat(user.volume("shop_db").nodes()).hasSize(2).doesNotContain(lacking.id());
         assertThat(user.problems()).noneMatch(problem -> problem.cause().contains("standby"));
-        assertThat(client.expect(1, "volume move shop_db " + lacking)).contains(LACK);
+        assertThat(client.expect(1, "volume move shop_db " + lacking)).contains(MISSING_SOURCE_MESSAGE);
         SimulatedMachine owner = user.ownerOf("shop_db");
         client.expect(0, "node what-if " + owner);
 
@@ -77,8 +77,8 @@ class HostRequirementsTest {
         keepPathOnlyOn(workers.getLast());
         deploy(DATABASE.formatted(PATH));
 
-        assertThat(user.problems()).anyMatch(problem -> problem.cause().contains(LACK));
-        assertThat(client.expect(2, "node what-if " + workers.getLast())).contains(LACK);
+        assertThat(user.problems()).anyMatch(problem -> problem.cause().contains(MISSING_SOURCE_MESSAGE));
+        assertThat(client.expect(2, "node what-if " + workers.getLast())).contains(MISSING_SOURCE_MESSAGE);
 
         workers.getFirst().createPath(PATH);
         advanceSeconds(90);
@@ -94,8 +94,8 @@ class HostRequirementsTest {
                 workers.stream().filter(worker -> !worker.equals(owner)).toList();
         keepPathOnlyOn(owner);
         advanceSeconds(10);
-        assertThat(user.problems()).anyMatch(problem -> problem.cause().contains(LACK));
-        assertThat(client.expect(2, "node what-if " + owner)).contains(LACK);
+        assertThat(user.problems()).anyMatch(problem -> problem.cause().contains(MISSING_SOURCE_MESSAGE));
+        assertThat(client.expect(2, "node what-if " + owner)).contains(MISSING_SOURCE_MESSAGE);
 
         swarm.crash(owner);
         advanceSeconds(50);
@@ -103,7 +103,7 @@ class HostRequirementsTest {
         others.forEach(swarm::restart);
         advanceSeconds(10);
         assertThat(user.ownerOf("shop_db")).isEqualTo(owner);
-        assertThat(client.expect(1, "volume takeover -f shop_db")).contains(LACK);
+        assertThat(client.expect(1, "volume takeover -f shop_db")).contains(MISSING_SOURCE_MESSAGE);
 
         others.forEach(worker -> worker.createPath(PATH));
         advanceSeconds(20);
@@ -118,8 +118,8 @@ class HostRequirementsTest {
         deploy(WEB.formatted(PATH + ":/certs:ro"));
 
         assertThat(user.placements("shop_web")).hasSize(3).containsOnly(host.name());
-        assertThat(client.expect(2, "node what-if " + host)).contains("the service stops", LACK);
-        assertThat(client.expect(2, "node what-if --drain " + host)).contains(LACK);
+        assertThat(client.expect(2, "node what-if " + host)).contains("the service stops", MISSING_SOURCE_MESSAGE);
+        assertThat(client.expect(2, "node what-if --drain " + host)).contains(MISSING_SOURCE_MESSAGE);
     }
 
     @Test

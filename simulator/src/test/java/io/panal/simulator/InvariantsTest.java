@@ -120,13 +120,13 @@ class InvariantsTest {
 
     @Test
     void aVirtualIpSharedByTwoServicesIsDetected() {
-        Service.Endpoint given = service("web").endpoint();
-        assertThat(given.virtualIps()).isNotEmpty();
+        Service.Endpoint webEndpoint = service("web").endpoint();
+        assertThat(webEndpoint.virtualIps()).isNotEmpty();
         assertViolates(
                 "no address is given twice",
                 service("api")
                         .withEndpoint(new Service.Endpoint(
-                                given.spec(), service("api").endpoint().ports(), given.virtualIps())));
+                                webEndpoint.spec(), service("api").endpoint().ports(), webEndpoint.virtualIps())));
     }
 
     @Test
@@ -234,10 +234,10 @@ class InvariantsTest {
         Node node = nodeOf(web);
         Task.Origin inSlotThree = new Task.Origin(
                 web.serviceId(), 3, web.origin().revision(), web.origin().jobIteration());
-        Task given = Task.create(new Id<>("other"), inSlotThree, TaskState.RUNNING, world.now())
+        Task assignedTask = Task.create(new Id<>("other"), inSlotThree, TaskState.RUNNING, world.now())
                 .assignedTo(node.id(), world.now());
-        check(given);
-        assertViolates("only an active node is given tasks", withDrainAvailability(node), given);
+        check(assignedTask);
+        assertViolates("only an active node is given tasks", withDrainAvailability(node), assignedTask);
     }
 
     @Test
@@ -248,14 +248,14 @@ class InvariantsTest {
                  "Labels": {"io.panal.depends-on": "{\\"gone\\":{\\"condition\\":\\"service_healthy\\"}}"}}
                 """);
         Id<Revision> revision = new Id<>("revision");
-        Task given = Task.create(
+        Task assignedTask = Task.create(
                         new Id<>("other"), new Task.Origin(early, 1, revision, 0), TaskState.RUNNING, world.now())
                 .assignedTo(nodeOf(task("web")).id(), world.now());
         assertViolates(
                 "what a task depends on runs first",
                 Service.create(early, spec, revision, world.now()),
                 new Revision(revision, Meta.UNSTAMPED, early, spec.taskTemplate(), List.of(), ""),
-                given);
+                assignedTask);
     }
 
     @Test

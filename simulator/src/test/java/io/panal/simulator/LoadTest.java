@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Steps, spikes and waves of requests, while leaders and workers fail. `-Dpanal.seeds=N` tries more seeds.
 class LoadTest {
     private static final Id<Service> WEB = new Id<>("0123456789abcdefghijklmno");
-    private static final int TARGET = 20;
-    private static final int MAX = 12;
+    private static final int REQUESTS_PER_REPLICA = 20;
+    private static final int REPLICAS_MAX = 12;
     private static final int COOLDOWN = 60;
     private static final int SECONDS = 400;
     private static final String SPEC = """
@@ -69,7 +69,7 @@ class LoadTest {
                 injectFault(swarm);
             }
             simulateSecond(swarm, shape.load.applyAsInt(second));
-            assertThat(replicaCount(swarm)).isBetween(0L, (long) MAX);
+            assertThat(replicaCount(swarm)).isBetween(0L, (long) REPLICAS_MAX);
             lastUp = replicaCount(swarm) > before ? second : lastUp;
             if (replicaCount(swarm) < before) {
                 if (shape == Shape.WAVES || shape == Shape.AT_A_BORDER) {
@@ -97,13 +97,13 @@ class LoadTest {
         return second < 9
                 ? 0
                 : Math.min(
-                        MAX,
+                        REPLICAS_MAX,
                         Math.ceilDiv(
                                 IntStream.rangeClosed(second - 9, second)
                                         .map(shape.load)
                                         .min()
                                         .orElseThrow(),
-                                TARGET));
+                                REQUESTS_PER_REPLICA));
     }
 
     private static long replicaCount(SimulatedSwarm swarm) {

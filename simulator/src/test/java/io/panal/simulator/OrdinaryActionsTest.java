@@ -40,25 +40,25 @@ class OrdinaryActionsTest {
                                                 broken,
                                                 String.join(
                                                         "\n",
-                                                        history.done.subList(
-                                                                Math.max(0, history.done.size() - 8),
-                                                                history.done.size()))),
+                                                        history.actionLog.subList(
+                                                                Math.max(0, history.actionLog.size() - 8),
+                                                                history.actionLog.size()))),
                                 broken);
                     }
                 });
     }
 
     private static final class History {
-        private final SplittableRandom chance;
+        private final SplittableRandom random;
         private final SimulatedSwarm swarm;
         private final StackClient client;
         private final VolumeUser user;
-        private final List<String> done = new ArrayList<>();
+        private final List<String> actionLog = new ArrayList<>();
         private String service = "db";
         private List<String> volumes = List.of("rows");
 
         History(long seed) {
-            chance = new SplittableRandom(seed);
+            random = new SplittableRandom(seed);
             swarm = SimulatedSwarm.of(new World(seed), 1, 2);
             client = new StackClient(swarm, swarm.machines().getFirst());
             user = new VolumeUser(swarm);
@@ -68,7 +68,7 @@ class OrdinaryActionsTest {
             for (int action = 0; action < 200; action++) {
                 performRandomAction();
                 // Often the next command comes before the last has taken effect.
-                swarm.world().advance(Duration.ofMillis(chance.nextLong(chance.nextBoolean() ? 500 : 15_000)));
+                swarm.world().advance(Duration.ofMillis(random.nextLong(random.nextBoolean() ? 500 : 15_000)));
             }
             swarm.machines().forEach(machine -> user.submit(user.availabilityCommand(machine, Node.Availability.ACTIVE)));
             volumes = List.of("rows");
@@ -82,12 +82,12 @@ class OrdinaryActionsTest {
         }
 
         private <T> T pickRandom(List<T> all) {
-            return all.get(chance.nextInt(all.size()));
+            return all.get(random.nextInt(all.size()));
         }
 
         private void performRandomAction() {
             String machine = pickRandom(swarm.machines()).toString();
-            switch (chance.nextInt(12)) {
+            switch (random.nextInt(12)) {
                 case 0 -> deploy(pickRandom(List.of(0, 1, 1, 2)));
                 case 1, 2 -> {
                     service = pickRandom(List.of("db", "database", "store"));
@@ -98,7 +98,7 @@ class OrdinaryActionsTest {
                             List.of(List.of("rows"), List.of("rows", "log"), List.of("log", "rows"), List.of("other")));
                     deploy();
                 }
-                case 4 -> panal("service", "scale", "-d", "shop_%s=%d".formatted(service, chance.nextInt(3)));
+                case 4 -> panal("service", "scale", "-d", "shop_%s=%d".formatted(service, random.nextInt(3)));
                 case 5 -> panal("service", "rollback", "-d", "shop_" + service);
                 case 6 -> panal("node", "update", "--availability", pickRandom(List.of("drain", "active", "active")), machine);
                 case 7, 8 -> panal("volume", "move", "-d", "shop_" + pickRandom(volumes), machine);
@@ -113,11 +113,11 @@ class OrdinaryActionsTest {
         }
 
         private void logAction(String what, int status) {
-            done.add("%s: %d %s".formatted(what, status, client.takeOutput().strip()));
+            actionLog.add("%s: %d %s".formatted(what, status, client.takeOutput().strip()));
         }
 
         private void deploy() {
-            switch (chance.nextInt(3)) {
+            switch (random.nextInt(3)) {
                 case 0 -> deploy(1);
                 case 1 -> deploy(1, "--prune");
                 default -> deployAsDocker();
@@ -128,7 +128,7 @@ class OrdinaryActionsTest {
             String file = "services: {%s: {image: 'db:%d', volumes: %s, deploy: {replicas: %d}}}\nvolumes: {%s}\n"
                     .formatted(
                             service,
-                            chance.nextInt(2),
+                            random.nextInt(2),
                             volumes.stream()
                                     .map(name -> "'%s:/%s'".formatted(name, name))
                                     .toList(),
@@ -148,7 +148,7 @@ class OrdinaryActionsTest {
         private void deployAsDocker() {
             ServiceSpec plain = VolumeUser.spec(
                     "shop_" + service,
-                    "db:" + chance.nextInt(2),
+                    "db:" + random.nextInt(2),
                     1,
                     "",
                     volumes.stream()
@@ -163,7 +163,7 @@ class OrdinaryActionsTest {
                 case Command.UpdateService update -> update.withDeployment(run);
                 case Command other -> other;
             };
-            done.add("docker deploys %s with %s: %s"
+            actionLog.add("docker deploys %s with %s: %s"
                     .formatted(service, volumes, swarm.await(swarm.managers().getFirst(), command)));
         }
     }

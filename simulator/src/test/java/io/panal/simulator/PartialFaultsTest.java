@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Timeout;
 /// One or two partial faults hit a database's owner, its standby or the leader, under [FailoverInvariants].
 class PartialFaultsTest {
     /// These seeds have each found a fault.
-    private static final String REGRESSIONS = "570,1341,1830,1924,2536,2918";
+    private static final String REGRESSION_SEEDS = "570,1341,1830,1924,2536,2918";
 
     /// `-Dpanal.seeds=FROM-TO,SEED,...` runs other seeds.
     @Test
     @Timeout(3600)
     void aFailoverHappensIfAndOnlyIfNeeded() {
-        long[] seeds = Stream.of(System.getProperty("panal.seeds", "1-150," + REGRESSIONS)
+        long[] seeds = Stream.of(System.getProperty("panal.seeds", "1-150," + REGRESSION_SEEDS)
                         .split(","))
                 .map(range -> range.split("-"))
                 .flatMapToLong(
@@ -68,32 +68,32 @@ class PartialFaultsTest {
 
     private static final class History {
         private final List<String> faults = new ArrayList<>();
-        private final SplittableRandom chance;
+        private final SplittableRandom random;
         private final SimulatedSwarm swarm;
         private final DatabaseScenario scenario;
 
         History(long seed) {
-            chance = new SplittableRandom(seed);
+            random = new SplittableRandom(seed);
             swarm = seed % 16 == 0
                     ? SimulatedSwarm.withRaft(new World(seed), 3, 1)
                     : SimulatedSwarm.of(new World(seed), 3, (int) (seed % 2));
-            swarm.machines().forEach(machine -> machine.drift(seed % 3 == 0 ? chance.nextInt(-50, 51) : 0));
+            swarm.machines().forEach(machine -> machine.drift(seed % 3 == 0 ? random.nextInt(-50, 51) : 0));
             scenario = new DatabaseScenario(swarm, "30s", "");
         }
 
         /// Returns how often the volume has changed its node.
         long run() {
-            advanceMillis(chance.nextLong(20_000));
+            advanceMillis(random.nextLong(20_000));
             inject(scenario.owner());
-            if (chance.nextBoolean()) {
-                advanceMillis(chance.nextLong(chance.nextBoolean() ? 5_000 : 45_000));
+            if (random.nextBoolean()) {
+                advanceMillis(random.nextLong(random.nextBoolean() ? 5_000 : 45_000));
                 inject(
-                        chance.nextBoolean()
+                        random.nextBoolean()
                                 ? scenario.standby().orElse(scenario.owner())
-                                : swarm.machines().get(chance.nextInt(3)));
+                                : swarm.machines().get(random.nextInt(3)));
             }
             // The faults last until they are healed at a random time, or the service has left them behind.
-            int seconds = chance.nextBoolean() ? 300 : chance.nextInt(200);
+            int seconds = random.nextBoolean() ? 300 : random.nextInt(200);
             for (int passed = 0; passed < seconds && !(ownerChanges() > 0 && scenario.isServed()); passed += 2) {
                 advanceMillis(2_000);
             }
@@ -122,12 +122,12 @@ class PartialFaultsTest {
         }
 
         private void inject(SimulatedMachine machine) {
-            Fault fault = Fault.values()[chance.nextInt(Fault.values().length)];
+            Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
             faults.add("%s %s %s".formatted(swarm.world().now(), machine, fault));
             switch (fault) {
                 case DAEMON_STOPPED -> scenario.stopDaemonGracefully(machine);
                 case DAEMON_KILLED -> swarm.stopDaemon(machine);
-                case DAEMON_HUNG -> swarm.agentOn(machine).hang(Duration.ofMillis(chance.nextLong(60_000)));
+                case DAEMON_HUNG -> swarm.agentOn(machine).hang(Duration.ofMillis(random.nextLong(60_000)));
                 case SHUT_DOWN -> scenario.shutDown(machine);
                 case POWER_LOST -> swarm.crash(machine);
                 case ISOLATED -> HostFault.ISOLATED.apply(swarm, machine);
@@ -138,7 +138,7 @@ class PartialFaultsTest {
                 case NEW_LEADER -> swarm.log().transferLeadership();
                 case BLACKOUT -> {
                     swarm.machines().forEach(swarm::crash);
-                    advanceMillis(chance.nextLong(400_000));
+                    advanceMillis(random.nextLong(400_000));
                     swarm.machines().stream()
                             .filter(other -> !other.equals(machine))
                             .forEach(swarm::restart);

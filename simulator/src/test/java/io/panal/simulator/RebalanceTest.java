@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RebalanceTest {
     private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(7), 3, 1);
     private final StackClient client = new StackClient(swarm, swarm.machines().get(1));
-    private final SimulatedMachine returned = swarm.machines().getLast();
+    private final SimulatedMachine worker = swarm.machines().getLast();
 
     private String runSuccessfully(String command) {
         int status = client.panal(command.split(" +"));
@@ -28,12 +28,12 @@ class RebalanceTest {
     }
 
     private void createWhileWorkerIsDown(String... services) {
-        swarm.crash(returned);
+        swarm.crash(worker);
         swarm.world().advance(Duration.ofSeconds(30));
         for (String service : services) {
             runSuccessfully("service create --quiet --name " + service);
         }
-        swarm.restart(returned);
+        swarm.restart(worker);
         swarm.world().advance(Duration.ofSeconds(30));
     }
 
@@ -113,7 +113,7 @@ class RebalanceTest {
 
     @Test
     void placementPreferencesTakePrecedenceOverAnEvenSpread() {
-        runSuccessfully("node update --label-add zone=b " + returned.id());
+        runSuccessfully("node update --label-add zone=b " + worker.id());
         createWhileWorkerIsDown("web --replicas 6 --placement-pref spread=node.labels.zone web:1");
 
         assertThat(runSuccessfully("node rebalance web")).endsWith("3 tasks have moved.\n");
@@ -125,7 +125,7 @@ class RebalanceTest {
     void aNodeGetsOnlyWhatItHasRoomFor() {
         long memory = swarm.view()
                 .nodes()
-                .require(returned.id())
+                .require(worker.id())
                 .description()
                 .orElseThrow()
                 .resources()

@@ -40,9 +40,9 @@ final class StackClient {
     private final SimulatedSwarm swarm;
     private final SimulatedMachine manager;
     private final List<String> changes = new ArrayList<>();
-    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final Map<String, String> environment;
-    private RequestInterceptor meddling = (_, _) -> {};
+    private RequestInterceptor interceptor = (_, _) -> {};
     private int requests;
 
     StackClient(SimulatedSwarm swarm, SimulatedMachine manager) {
@@ -61,7 +61,7 @@ final class StackClient {
     }
 
     void setInterceptor(RequestInterceptor next) {
-        meddling = next;
+        interceptor = next;
         requests = 0;
     }
 
@@ -73,8 +73,8 @@ final class StackClient {
     }
 
     String takeOutput() {
-        String text = printed.toString(StandardCharsets.UTF_8);
-        printed.reset();
+        String text = output.toString(StandardCharsets.UTF_8);
+        output.reset();
         return text;
     }
 
@@ -145,7 +145,7 @@ final class StackClient {
     }
 
     private Streams streams(InputStream input) {
-        var out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+        var out = new PrintStream(output, true, StandardCharsets.UTF_8);
         return new Streams(input, out, out, false);
     }
 
@@ -170,7 +170,7 @@ final class StackClient {
         @Override
         public Response send(String method, String path, String headers, byte[] body) throws IOException {
             requests++;
-            meddling.before(requests, method + " " + path);
+            interceptor.before(requests, method + " " + path);
             Response response = daemon.send(method, path, headers, body);
             if (!method.equals("GET") && !method.equals("HEAD") && response.status() < 300) {
                 changes.add(method + " " + path.replaceFirst("^/v[0-9.]+", "").replaceFirst("\\?.*", ""));
@@ -209,9 +209,9 @@ final class StackClient {
             return this;
         }
 
-        /// @param more members of the specification, each with a comma before it
-        StackBuilder service(String name, String image, String more) {
-            var spec = addStackLabel(parseJson("{\"Name\": \"shop_%s\"%s}".formatted(name, more)));
+        /// @param extraFields members of the specification, each with a comma before it
+        StackBuilder service(String name, String image, String extraFields) {
+            var spec = addStackLabel(parseJson("{\"Name\": \"shop_%s\"%s}".formatted(name, extraFields)));
             spec.make("Labels").put("com.docker.stack.image", image);
             JsonObject container = spec.make("TaskTemplate.ContainerSpec").put("Image", image);
             container.put("Secrets", references(ObjectKind.SECRET, "Secret"));

@@ -142,21 +142,21 @@ class StackDeploymentTest {
 
     @Test
     void aLeaderThatDiesInTheMiddleDoesNotEndADeployment() {
-        StackClient asked = client(2);
+        StackClient followerClient = client(2);
         for (int at = 1; at < 16; at += 5) {
-            int struck = at;
-            asked.setInterceptor((number, _) -> {
-                if (number == struck) {
+            int crashAtRequest = at;
+            followerClient.setInterceptor((number, _) -> {
+                if (number == crashAtRequest) {
                     swarm.crash(swarm.machine("leader").orElseThrow());
                 }
             });
             if (swarm.machine("leader").orElseThrow().equals(swarm.machines().get(2))) {
                 continue;
             }
-            assertThat(asked.deploy(shop("page " + at, "x", "web:" + at)))
-                    .as(asked.takeOutput())
+            assertThat(followerClient.deploy(shop("page " + at, "x", "web:" + at)))
+                    .as(followerClient.takeOutput())
                     .isZero();
-            asked.setInterceptor((_, _) -> {});
+            followerClient.setInterceptor((_, _) -> {});
             swarm.machines().stream().filter(machine -> !machine.isUp()).forEach(swarm::restart);
             swarm.world().advance(Duration.ofMinutes(1));
         }

@@ -26,7 +26,7 @@ class StandbyChaosTest {
     @Timeout(600)
     void noTaskWritesToAReplacedCopyAndNoCopyIsOlderThanReported() {
         String[] range = System.getProperty("panal.seeds", "1-100").split("-");
-        var takeovers = LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]))
+        var failovers = LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]))
                 .parallel()
                 .map(seed -> {
                     try {
@@ -36,33 +36,33 @@ class StandbyChaosTest {
                     }
                 })
                 .summaryStatistics();
-        assertThat(takeovers.getSum()).as("take-overs").isGreaterThanOrEqualTo(takeovers.getCount() / 4);
+        assertThat(failovers.getSum()).as("take-overs").isGreaterThanOrEqualTo(failovers.getCount() / 4);
     }
 
     private static final class History {
-        private final SplittableRandom chance;
+        private final SplittableRandom random;
         private final World world;
         private final SimulatedSwarm swarm;
         private final VolumeUser user;
         /// Only with true clocks can the leader's times be compared with the world's.
-        private final boolean drifts;
+        private final boolean hasClockDrift;
         /// A history either removes the service or moves it: without a service, a move would part its volumes.
-        private final boolean removes;
+        private final boolean removesService;
 
         History(long seed) {
-            chance = new SplittableRandom(seed);
+            random = new SplittableRandom(seed);
             world = new World(seed);
             swarm = seed % 4 == 0 ? SimulatedSwarm.withRaft(world, 3, 1) : SimulatedSwarm.of(world, 3, 1);
             user = new VolumeUser(swarm);
             swarm.volumeInvariants().markFenced("rows");
             swarm.volumeInvariants().markFenced("log");
-            removes = chance.nextBoolean();
-            drifts = seed % 3 != 0;
-            swarm.machines().forEach(machine -> machine.drift(drifts ? chance.nextInt(-50, 51) : 0));
+            removesService = random.nextBoolean();
+            hasClockDrift = seed % 3 != 0;
+            swarm.machines().forEach(machine -> machine.drift(hasClockDrift ? random.nextInt(-50, 51) : 0));
         }
 
         private Command deploy() {
-            return user.deployCommand(VolumeUser.spec("db", "db:" + chance.nextInt(3), 1, "", AUTO, "log"));
+            return user.deployCommand(VolumeUser.spec("db", "db:" + random.nextInt(3), 1, "", AUTO, "log"));
         }
 
         /// @return the number of take-overs
@@ -114,11 +114,11 @@ class StandbyChaosTest {
         }
 
         private void advanceRandomly(int mostMilliseconds) {
-            world.advance(Duration.ofMillis(chance.nextLong(mostMilliseconds)));
+            world.advance(Duration.ofMillis(random.nextLong(mostMilliseconds)));
             Volume volume = user.volume("rows");
             Instant moment =
                     swarm.volumeInvariants().captureTimes().get(volume.home().arrival());
-            if (moment != null && !drifts) {
+            if (moment != null && !hasClockDrift) {
                 assertThat(moment)
                         .isAfterOrEqualTo(
                                 volume.standbys().takeover().orElseThrow().copiedAt());
@@ -126,18 +126,18 @@ class StandbyChaosTest {
         }
 
         private <T> T pickRandom(List<T> all) {
-            return all.get(chance.nextInt(all.size()));
+            return all.get(random.nextInt(all.size()));
         }
 
         private SimulatedMachine victim() {
-            return chance.nextInt(3) == 0 ? pickRandom(swarm.machines()) : user.ownerOf("rows");
+            return random.nextInt(3) == 0 ? pickRandom(swarm.machines()) : user.ownerOf("rows");
         }
 
         private void actAsUser() {
-            switch (chance.nextInt(10)) {
+            switch (random.nextInt(10)) {
                 case 0, 1 -> submit(deploy());
                 case 2 -> {
-                    if (!removes) {
+                    if (!removesService) {
                         submit(user.moveCommand("rows", pickRandom(swarm.machines())));
                     }
                 }
@@ -147,7 +147,7 @@ class StandbyChaosTest {
                             new VolumeRequest.TakeOver(
                                     world.freshName(), user.volume("log").home().epoch())));
                 case 5 -> {
-                    if (removes) {
+                    if (removesService) {
                         swarm.view().serviceNamed("db").ifPresent(this::createAgain);
                     }
                 }
@@ -169,15 +169,15 @@ class StandbyChaosTest {
         }
 
         private void injectHostFault(SimulatedMachine machine) {
-            if (chance.nextInt(8) == 0) {
-                swarm.agentOn(machine).hang(Duration.ofMillis(chance.nextLong(60_000)));
+            if (random.nextInt(8) == 0) {
+                swarm.agentOn(machine).hang(Duration.ofMillis(random.nextLong(60_000)));
             } else {
                 pickRandom(List.of(HostFault.values())).apply(swarm, machine);
             }
         }
 
         private void injectFault() {
-            switch (chance.nextInt(3)) {
+            switch (random.nextInt(3)) {
                 case 0 -> injectHostFault(victim());
                 case 1 -> swarm.restart(victim());
                 default -> swarm.log().transferLeadership();

@@ -239,7 +239,7 @@ class StandbysTest {
         deploy(MANUAL);
         SimulatedMachine first = standby();
         SimulatedMachine owner = user.ownerOf("rows");
-        swarm.drop(swarm.machines().subList(3, 6), List.of(owner), SimulatedNetwork.ALL);
+        swarm.drop(swarm.machines().subList(3, 6), List.of(owner), SimulatedNetwork.TOTAL_LOSS);
         swarm.crash(first);
         advanceSeconds(240);
         assertThat(problems()).contains("is late, and has no whole copy: the copy broke off");

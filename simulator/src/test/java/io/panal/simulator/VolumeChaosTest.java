@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 class VolumeChaosTest {
     private static final List<String> VOLUMES = List.of("rows", "files", "shard-1", "shard-2");
     private static final String DRAIN = ",io.panal.volume.move=drain";
-    private static final String SAVED = ",io.panal.backup.to=s3,io.panal.backup.schedule=* * * * *";
+    private static final String BACKUP_LABELS = ",io.panal.backup.to=s3,io.panal.backup.schedule=* * * * *";
     private static final String SHARED = "files" + DRAIN + ",io.panal.volume.writers=many";
 
     /// `-Dpanal.seeds=FROM-TO` runs other seeds.
@@ -46,13 +46,13 @@ class VolumeChaosTest {
     }
 
     private static final class History {
-        private final SplittableRandom chance;
+        private final SplittableRandom random;
         private final World world;
         private final SimulatedSwarm swarm;
         private final VolumeUser user;
 
         History(long seed) {
-            chance = new SplittableRandom(seed);
+            random = new SplittableRandom(seed);
             world = new World(seed);
             swarm = seed % 3 == 0 ? SimulatedSwarm.withRaft(world, 3, 2) : SimulatedSwarm.of(world, 3, 2);
             user = new VolumeUser(swarm);
@@ -62,14 +62,14 @@ class VolumeChaosTest {
 
         private List<ServiceSpec> specs(String image) {
             return List.of(
-                    VolumeUser.spec("db", image, 1, VolumeUser.IN_NETWORK, "rows" + DRAIN + SAVED, SHARED),
+                    VolumeUser.spec("db", image, 1, VolumeUser.IN_NETWORK, "rows" + DRAIN + BACKUP_LABELS, SHARED),
                     VolumeUser.spec("indexer", image, 1, "", SHARED),
                     VolumeUser.spec(
                             "shards",
                             image,
                             2,
                             VolumeUser.IN_NETWORK,
-                            "shard-{{.Task.Slot}}" + SAVED + ",io.panal.backup.verify=*/2 * * * *"));
+                            "shard-{{.Task.Slot}}" + BACKUP_LABELS + ",io.panal.backup.verify=*/2 * * * *"));
         }
 
         /// @return how often volumes have changed their owner
@@ -79,16 +79,16 @@ class VolumeChaosTest {
             swarm.log().setFaultFree(false);
             for (int step = 0; step < 40; step++) {
                 actAsUser();
-                world.advance(Duration.ofMillis(chance.nextLong(4_000)));
+                world.advance(Duration.ofMillis(random.nextLong(4_000)));
                 injectFault();
-                world.advance(Duration.ofMillis(chance.nextLong(chance.nextInt(4) == 0 ? 25_000 : 4_000)));
+                world.advance(Duration.ofMillis(random.nextLong(random.nextInt(4) == 0 ? 25_000 : 4_000)));
             }
             healAndRedeploy();
             // Whichever of these the leader accepts must keep the invariant.
             for (String mount : List.of(
-                    "typo" + SAVED.replace("backup.", "backups."),
-                    "cache" + SAVED + ",io.panal.volume.pin=false",
-                    "log-{{.Node.ID}}" + SAVED)) {
+                    "typo" + BACKUP_LABELS.replace("backup.", "backups."),
+                    "cache" + BACKUP_LABELS + ",io.panal.volume.pin=false",
+                    "log-{{.Node.ID}}" + BACKUP_LABELS)) {
                 swarm.await(
                         swarm.managers().getFirst(),
                         user.deployCommand(VolumeUser.spec(mount.substring(0, 3), "db:1", 1, "", mount)));
@@ -127,13 +127,13 @@ class VolumeChaosTest {
         }
 
         private <T> T pickRandom(List<T> all) {
-            return all.get(chance.nextInt(all.size()));
+            return all.get(random.nextInt(all.size()));
         }
 
         private void actAsUser() {
-            ServiceSpec spec = pickRandom(specs("db:" + chance.nextInt(3)));
+            ServiceSpec spec = pickRandom(specs("db:" + random.nextInt(3)));
             String volume = pickRandom(VOLUMES);
-            switch (chance.nextInt(20)) {
+            switch (random.nextInt(20)) {
                 case 0, 1, 2 -> submit(user.deployCommand(spec));
                 case 3 -> {
                     if (!spec.name().equals("db")) {
@@ -165,8 +165,8 @@ class VolumeChaosTest {
         }
 
         private void injectFault() {
-            repository().changeBehaviour(chance.nextInt(5) == 0 ? Behaviour.FAILS : Behaviour.WORKS);
-            switch (chance.nextInt(8)) {
+            repository().changeBehaviour(random.nextInt(5) == 0 ? Behaviour.FAILS : Behaviour.WORKS);
+            switch (random.nextInt(8)) {
                 case 0, 1 -> pickRandom(List.of(HostFault.values())).apply(swarm, pickRandom(swarm.machines()));
                 case 2 -> swarm.restart(pickRandom(swarm.machines()));
                 case 3 -> swarm.log().transferLeadership();

@@ -31,7 +31,7 @@ record VolumeUser(SimulatedSwarm swarm) {
     static final String IN_NETWORK = "\"Networks\": [{\"Target\": \"backend\"}]";
 
     /// @param mounts each `NAME` or `NAME,LABEL=VALUE,...`
-    static ServiceSpec spec(String name, String image, int replicas, String more, String... mounts) {
+    static ServiceSpec spec(String name, String image, int replicas, String taskFields, String... mounts) {
         List<Object> all = new ArrayList<>();
         for (String mount : mounts) {
             List<String> parts = List.of(mount.split(","));
@@ -54,7 +54,7 @@ record VolumeUser(SimulatedSwarm swarm) {
                  "TaskTemplate": {"ContainerSpec": {"Image": "%s", "Mounts": %s} %s},
                  "UpdateConfig": {"Order": "start-first", "FailureAction": "continue", "Monitor": 1000000000},
                  "EndpointSpec": {"Ports": [{"TargetPort": 80}]}}
-                """.formatted(name, replicas, image, Codec.JSON.tree(all), more.isEmpty() ? "" : "," + more);
+                """.formatted(name, replicas, image, Codec.JSON.tree(all), taskFields.isEmpty() ? "" : "," + taskFields);
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 

@@ -89,36 +89,36 @@ class WhatIfSeedsTest {
         Trial trial = LongStream.rangeClosed(1, 300)
                 .mapToObj(Trial::new)
                 .filter(candidate -> !candidate.isDrain
-                        && candidate.forecast().consequences().stream().anyMatch(said -> said.kind() == hidden))
+                        && candidate.forecast().consequences().stream().anyMatch(consequence -> consequence.kind() == hidden))
                 .findFirst()
                 .orElseThrow();
-        var lie = new Forecast(trial.forecast().consequences().stream()
-                .filter(said -> said.kind() != hidden)
+        var incompleteForecast = new Forecast(trial.forecast().consequences().stream()
+                .filter(consequence -> consequence.kind() != hidden)
                 .toList());
-        assertThatThrownBy(() -> trial.check(lie)).isInstanceOf(AssertionError.class);
+        assertThatThrownBy(() -> trial.check(incompleteForecast)).isInstanceOf(AssertionError.class);
     }
 
     private static final class Trial {
-        private final SplittableRandom chance;
+        private final SplittableRandom random;
         private final SimulatedSwarm swarm;
         private final VolumeUser user;
         private final SimulatedMachine victim;
         private final boolean isDrain;
         /// In a drain, the fenced task that stops first gets the best node (seed 10220).
-        private boolean isRace;
+        private boolean isPlacementRacy;
 
         Trial(long seed) {
-            chance = new SplittableRandom(seed);
+            random = new SplittableRandom(seed);
             isDrain = seed % 5 == 0;
             int managers = pickRandom(1, 2, 3, 3, 3, 3);
-            swarm = SimulatedSwarm.of(new World(seed), managers, chance.nextInt(2) + (managers == 1 ? 1 : 0));
+            swarm = SimulatedSwarm.of(new World(seed), managers, random.nextInt(2) + (managers == 1 ? 1 : 0));
             user = new VolumeUser(swarm);
-            for (int count = chance.nextInt(2, 5); count > 0; count--) {
+            for (int count = random.nextInt(2, 5); count > 0; count--) {
                 // Some are refused, such as a take-over with two managers.
                 Response _ = swarm.await(swarm.managers().getFirst(), user.deployCommand(spec("s" + count)));
             }
             advanceSeconds(8);
-            switch (chance.nextInt(8)) {
+            switch (random.nextInt(8)) {
                 case 0 -> submit(user.availabilityCommand(anyMachine(), Node.Availability.PAUSE));
                 case 1 -> {
                     if (managers == 3) {
@@ -142,13 +142,13 @@ class WhatIfSeedsTest {
 
         @SafeVarargs
         private <T> T pickRandom(T... all) {
-            return all[chance.nextInt(all.length)];
+            return all[random.nextInt(all.length)];
         }
 
         private SimulatedMachine anyMachine() {
             List<SimulatedMachine> up =
                     swarm.machines().stream().filter(SimulatedMachine::isUp).toList();
-            return up.get(chance.nextInt(up.size()));
+            return up.get(random.nextInt(up.size()));
         }
 
         private void advanceSeconds(int seconds) {
@@ -162,17 +162,17 @@ class WhatIfSeedsTest {
         private ServiceSpec spec(String name) {
             String standby = ",io.panal.volume.standby=120s";
             String auto = standby + ",io.panal.volume.takeover=auto";
-            boolean hasVolume = chance.nextInt(5) < 2;
+            boolean hasVolume = random.nextInt(5) < 2;
             String[] mounts = {
                 name + "-{{.Task.Slot}}" + pickRandom("", standby, auto, auto) + pickRandom("", ",io.panal.volume.move=drain")
             };
             var tree = (ObjectNode) Codec.JSON.tree(
                     VolumeUser.spec(name, "app", pickRandom(1, 1, 2, 3), "", hasVolume ? mounts : new String[0]));
             tree.remove("EndpointSpec");
-            for (int traits = chance.nextInt(3); traits > 0; traits--) {
+            for (int traits = random.nextInt(3); traits > 0; traits--) {
                 addTrait(tree);
             }
-            switch (hasVolume ? -1 : chance.nextInt(8)) {
+            switch (hasVolume ? -1 : random.nextInt(8)) {
                 case 0 -> tree.putObject("Mode").putObject("Global");
                 case 1 -> tree.putObject("Mode").putObject("GlobalJob");
                 case 2 -> tree.putObject("Mode").putObject("ReplicatedJob").put("MaxConcurrent", 2);
@@ -184,7 +184,7 @@ class WhatIfSeedsTest {
 
         private void addTrait(ObjectNode spec) {
             ObjectNode task = spec.withObjectProperty("TaskTemplate");
-            switch (chance.nextInt(8)) {
+            switch (random.nextInt(8)) {
                 case 0, 1 ->
                     task.putObject("Resources").putObject("Reservations").put("MemoryBytes", pickRandom(3L, 5L) << 30);
                 case 2 ->
@@ -220,7 +220,7 @@ class WhatIfSeedsTest {
             List<Task> ran = running();
             long fenced =
                     before.tasksOn(victim.id()).stream().filter(Task::isLeased).count();
-            isRace = isDrain && fenced > 1;
+            isPlacementRacy = isDrain && fenced > 1;
             if (isDrain) {
                 submit(user.availabilityCommand(victim, Node.Availability.DRAIN));
             } else {
@@ -273,15 +273,15 @@ class WhatIfSeedsTest {
                     happened.merge(Kind.TASKS_FENCED, 1, Integer::sum);
                 }
             }
-            List<Consequence> told = forecast.consequences().stream()
-                    .filter(said -> said.object().name().equals(name) && said.tasks() > 0)
+            List<Consequence> predicted = forecast.consequences().stream()
+                    .filter(consequence -> consequence.object().name().equals(name) && consequence.tasks() > 0)
                     .toList();
             assertThat(happened)
-                    .as("%s: %s", name, told)
-                    .isEqualTo(told.stream().collect(Collectors.toMap(Consequence::kind, Consequence::tasks)));
-            if (!isRace) {
+                    .as("%s: %s", name, predicted)
+                    .isEqualTo(predicted.stream().collect(Collectors.toMap(Consequence::kind, Consequence::tasks)));
+            if (!isPlacementRacy) {
                 assertThat(hosts)
-                        .as("%s: %s", name, told)
+                        .as("%s: %s", name, predicted)
                         .containsExactlyElementsOf(findConsequence(forecast, name, Kind.TASKS_MOVE)
                                 .map(Consequence::to)
                                 .orElse(List.of()));
@@ -289,8 +289,8 @@ class WhatIfSeedsTest {
             boolean hasStopped = happened.containsKey(Kind.TASKS_FENCED)
                     || (service.jobStatus().isEmpty() && !ran.isEmpty() && runs.isEmpty());
             assertThat(hasStopped)
-                    .as("%s has stopped: %s", name, told)
-                    .isEqualTo(told.stream().anyMatch(said -> said.severity() == Severity.CRITICAL));
+                    .as("%s has stopped: %s", name, predicted)
+                    .isEqualTo(predicted.stream().anyMatch(consequence -> consequence.severity() == Severity.CRITICAL));
         }
 
         private Kind actualOutcome(Task task, Optional<Task> next) {
@@ -307,12 +307,12 @@ class WhatIfSeedsTest {
             Volume volume = user.volume(name);
             boolean hasStayed =
                     volume.isOwnedBy(victim.id()) && volume.transfer().isEmpty();
-            Optional<Consequence> told = findConsequence(forecast, name, hasStayed ? Kind.VOLUME_WAITS : Kind.VOLUME_MOVES);
-            assertThat(told)
+            Optional<Consequence> predicted = findConsequence(forecast, name, hasStayed ? Kind.VOLUME_WAITS : Kind.VOLUME_MOVES);
+            assertThat(predicted)
                     .as("%s has stayed: %s; %s", name, hasStayed, forecast)
                     .isPresent();
             if (!hasStayed && !isDrain) {
-                assertThat(told.get().to()).containsExactly(volume.home().hostname());
+                assertThat(predicted.get().to()).containsExactly(volume.home().hostname());
                 assertThat(Duration.between(
                                         volume.standbys()
                                                 .takeover()
@@ -320,7 +320,7 @@ class WhatIfSeedsTest {
                                                 .copiedAt(),
                                         askedAt)
                                 .toSeconds())
-                        .isEqualTo(told.get().dataAgeSeconds().orElseThrow());
+                        .isEqualTo(predicted.get().dataAgeSeconds().orElseThrow());
             }
         }
 
@@ -332,7 +332,7 @@ class WhatIfSeedsTest {
 
         private static Optional<Consequence> findConsequence(Forecast forecast, String name, Kind kind) {
             return forecast.consequences().stream()
-                    .filter(said -> said.kind() == kind && said.object().name().equals(name))
+                    .filter(consequence -> consequence.kind() == kind && consequence.object().name().equals(name))
                     .findFirst();
         }
 

@@ -49,7 +49,7 @@ class WhatIfTest {
 
     private static Consequence singleConsequence(Kind kind, Forecast forecast) {
         return assertThat(forecast.consequences())
-                .filteredOn(said -> said.kind() == kind)
+                .filteredOn(consequence -> consequence.kind() == kind)
                 .singleElement()
                 .actual();
     }
@@ -61,21 +61,21 @@ class WhatIfTest {
         assertThat(singleConsequence(Kind.VOLUME_WAITS, forecast(false)).dataAgeSeconds()).isEmpty();
         user.submit(new Command.ChangeVolume("rows", new VolumeRequest.BackUp("run", "", false)));
         swarm.world().advance(Duration.ofMinutes(3));
-        Consequence said = singleConsequence(Kind.VOLUME_WAITS, forecast(false));
-        assertThat(said.effect()).isEqualTo("its last backup is 3 minutes old");
-        assertThat(said.cure()).contains("panal volume restore rows", "io.panal.volume.standby");
+        Consequence consequence = singleConsequence(Kind.VOLUME_WAITS, forecast(false));
+        assertThat(consequence.effect()).isEqualTo("its last backup is 3 minutes old");
+        assertThat(consequence.cure()).contains("panal volume restore rows", "io.panal.volume.standby");
     }
 
     @ParameterizedTest
     @CsvSource({"manual, VOLUME_WAITS, waits for a command", "auto, VOLUME_MOVES, takes over by itself"})
-    void aServiceSurvivesNodeLossOnlyWithAutomaticFailover(String takeover, Kind kind, String words) {
+    void aServiceSurvivesNodeLossOnlyWithAutomaticFailover(String failoverMode, Kind kind, String words) {
         user.submit(user.deployCommand(VolumeUser.spec(
-                "db", "db", 1, "", "rows,io.panal.volume.standby=60s,io.panal.volume.takeover=" + takeover)));
+                "db", "db", 1, "", "rows,io.panal.volume.standby=60s,io.panal.volume.takeover=" + failoverMode)));
         assertThat(singleConsequence(kind, forecast(false)).effect()).contains(words);
         assertThat(singleConsequence(kind, forecast(false)).dataAgeSeconds().orElseThrow())
                 .as("the age of the second round")
                 .isBetween(10L, 15L);
-        assertThat(forecast(false).survives()).isEqualTo(takeover.equals("auto"));
+        assertThat(forecast(false).survives()).isEqualTo(failoverMode.equals("auto"));
         assertThat(forecast(true).survives()).as("a drain hands over to the standby").isTrue();
     }
 

@@ -109,7 +109,7 @@ class ArrowsTest {
         for (String module : Code.MODULES) {
             assertThat(Sources.ROOT.resolve(module)).isDirectory();
         }
-        assertThat(Code.MAIN.stream().map(each -> each.getPackageName().split("\\.")[2]))
+        assertThat(Code.MAIN.stream().map(type -> type.getPackageName().split("\\.")[2]))
                 .containsAll(Code.MODULES.subList(0, Code.MODULES.size() - 1));
     }
 

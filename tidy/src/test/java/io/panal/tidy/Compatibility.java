@@ -117,13 +117,13 @@ final class Compatibility {
         OPTIONS.lines().forEach(lines::add);
         for (OptionKeys map : OptionKeys.values()) {
             for (OptionKeys.Key key : map.keys()) {
-                String fate = switch (key) {
+                String treatment = switch (key) {
                     case OptionKeys.Key.Honoured _ -> "honoured";
-                    case OptionKeys.Key.Refused(String _, String instead, List<String> usual) ->
+                    case OptionKeys.Key.Refused(String _, String instead, List<String> defaults) ->
                         "refused%s: %s"
-                                .formatted(usual.isEmpty() ? "" : " but for `" + usual.getFirst() + "`", instead);
+                                .formatted(defaults.isEmpty() ? "" : " but for `" + defaults.getFirst() + "`", instead);
                 };
-                lines.add("| %s | `%s` | %s |".formatted(map.owner(), key.name(), fate));
+                lines.add("| %s | `%s` | %s |".formatted(map.owner(), key.name(), treatment));
             }
         }
     }
@@ -154,13 +154,13 @@ final class Compatibility {
         }
         for (Ignored ignored : record.getAnnotationsByType(Ignored.class)) {
             for (String field : ignored.fields()) {
-                String told = ignored.option().isEmpty() ? "" : "; the client prints a warning";
-                addRow(path + field, "ignored: " + ignored.because() + told);
+                String warningNote = ignored.option().isEmpty() ? "" : "; the client prints a warning";
+                addRow(path + field, "ignored: " + ignored.because() + warningNote);
             }
         }
         for (Refused refused : record.getAnnotationsByType(Refused.class)) {
-            String usual = Stream.of(refused.acceptedValues()).map("`%s`"::formatted).collect(Collectors.joining(", "));
-            String but = usual.isEmpty() ? "" : " but for " + usual;
+            String defaults = Stream.of(refused.acceptedValues()).map("`%s`"::formatted).collect(Collectors.joining(", "));
+            String but = defaults.isEmpty() ? "" : " but for " + defaults;
             addRow(path + refused.field(), "refused%s: %s".formatted(but, refused.instead()));
         }
     }

@@ -74,8 +74,8 @@ class ComposePageTest {
     }
 
     private static String describe(Treatment treatment) {
-        String usual = treatment.defaultValues().stream().map("`%s`"::formatted).collect(Collectors.joining(", "));
-        String but = usual.isEmpty() ? "" : " but for " + usual;
+        String defaults = treatment.defaultValues().stream().map("`%s`"::formatted).collect(Collectors.joining(", "));
+        String but = defaults.isEmpty() ? "" : " but for " + defaults;
         return switch (treatment.kind()) {
             case HONOURED -> treatment.explanation();
             case NOT_NEEDED -> "**not needed**: " + treatment.explanation();

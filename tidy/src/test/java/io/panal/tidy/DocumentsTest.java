@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The documents hold together.
 class DocumentsTest {
     private static final Pattern LINK = Pattern.compile("!?\\[[^\\]]*\\]\\(([^)\\s]+)(?: \"[^\"]*\")?\\)");
-    private static final Pattern ELSEWHERE = Pattern.compile("[a-z]+:.*");
+    private static final Pattern EXTERNAL_URL = Pattern.compile("[a-z]+:.*");
     private static final Pattern TEST = Pattern.compile("`(\\w+(?:Test|IT))(?:\\.(\\w+))?`");
     private static final Pattern TITLE = Pattern.compile("\\\\\"([^\"\\\\]+)\\\\\" in the manual");
     private static final Path MANUAL = Sources.ROOT.resolve("docs");
@@ -163,7 +163,7 @@ class DocumentsTest {
     }
 
     private static boolean isValidLink(Path document, String link) {
-        if (ELSEWHERE.matcher(link).matches()) {
+        if (EXTERNAL_URL.matcher(link).matches()) {
             return true;
         }
         int hash = link.indexOf('#');

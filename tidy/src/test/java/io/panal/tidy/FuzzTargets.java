@@ -174,7 +174,7 @@ public final class FuzzTargets {
     private static void invokeStatic(String name, Object... arguments) throws Throwable {
         String[] parts = name.split("#");
         Method method = Arrays.stream(type(parts[0]).getDeclaredMethods())
-                .filter(each -> each.getName().equals(parts[1]) && each.getParameterCount() == arguments.length)
+                .filter(candidate -> candidate.getName().equals(parts[1]) && candidate.getParameterCount() == arguments.length)
                 .findFirst()
                 .orElseThrow();
         ReflectionSupport.invokeMethod(method, null, arguments);
@@ -193,11 +193,11 @@ public final class FuzzTargets {
         byte[] bytes = input.bytes();
         for (int block = 0; block + 512 <= bytes.length; block += 512) {
             Arrays.fill(bytes, block + 148, block + 156, (byte) ' ');
-            int sum = 0;
+            int checksum = 0;
             for (int at = block; at < block + 512; at++) {
-                sum += bytes[at] & 0xff;
+                checksum += bytes[at] & 0xff;
             }
-            System.arraycopy("%06o".formatted(sum).getBytes(UTF_8), 0, bytes, block + 148, 6);
+            System.arraycopy("%06o".formatted(checksum).getBytes(UTF_8), 0, bytes, block + 148, 6);
         }
         var reader = new TarReader(input.stream());
         while (reader.next().isPresent()) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Feeds [FuzzTargets] with changed examples; with `-Dpanal.fuzz.seconds` also by Jazzer, which is slow to start.
 class FuzzTest {
-    private static final List<String> ODD =
+    private static final List<String> MUTATIONS =
             List.of("", "\0", "\377", "9".repeat(20), "-", " ", "\n", "\\", "\"", ":", "/", "0");
 
     @Test
@@ -24,7 +24,7 @@ class FuzzTest {
             String example = i + FuzzTargets.ALL.get(i).example();
             Files.writeString(corpus.resolve("example-" + (int) i), example, StandardCharsets.ISO_8859_1);
             for (int at = 1; at < example.length(); at++) {
-                for (String odd : ODD) {
+                for (String odd : MUTATIONS) {
                     feed(example.substring(0, at) + odd, failures);
                     feed(example.substring(0, at) + odd + example.substring(at + 1), failures);
                 }

@@ -21,7 +21,7 @@ final class LabelSchema {
     /// A value with a variable cannot be judged before the deployment.
     private static final String VARIABLE = "[^$]*\\$[\\s\\S]*";
 
-    private static final String FOREIGN = "(?!io\\.panal\\b)";
+    private static final String NON_PANAL_KEY = "(?!io\\.panal\\b)";
     private static final String FRAME =
             """
             {"$schema": "http://json-schema.org/draft-07/schema#",
@@ -49,7 +49,7 @@ final class LabelSchema {
         for (LabelPlace place : EnumSet.complementOf(EnumSet.of(LabelPlace.SWARM))) {
             ObjectNode labels = schema.withObjectProperty("definitions")
                     .putObject(place.name().toLowerCase(Locale.ROOT));
-            List<String> pairs = new ArrayList<>(List.of(FOREIGN));
+            List<String> pairs = new ArrayList<>(List.of(NON_PANAL_KEY));
             for (Setting<?> setting : Settings.ALL) {
                 if (setting.places().contains(place)) {
                     String key = setting.keyFor("[^=]+").replace(".", "\\.");
@@ -64,7 +64,7 @@ final class LabelSchema {
             }
             labels.put("additionalProperties", false)
                     .withObjectProperty("patternProperties")
-                    .putObject("^" + FOREIGN);
+                    .putObject("^" + NON_PANAL_KEY);
             labels.putObject("items").put("pattern", "^(%s)".formatted(String.join("|", pairs)));
         }
         return schema.toPrettyString() + "\n";

@@ -13,7 +13,7 @@ final class Sources {
     /// The project's root directory.
     static final Path ROOT = root();
 
-    private static final List<String> NOT_OURS = List.of("target", ".git", "node_modules", "generated", "examples");
+    private static final List<String> EXCLUDED_DIRECTORIES = List.of("target", ".git", "node_modules", "generated", "examples");
     private static final List<Path> FILES =
             listRecursively(ROOT).filter(Files::isRegularFile).sorted().toList();
 
@@ -32,9 +32,9 @@ final class Sources {
     }
 
     /// Files whose names end so, generated and fetched ones apart, in the order of their paths.
-    static List<Path> filesEndingWith(String end) {
+    static List<Path> filesEndingWith(String suffix) {
         return FILES.stream()
-                .filter(path -> path.getFileName().toString().endsWith(end))
+                .filter(path -> path.getFileName().toString().endsWith(suffix))
                 .toList();
     }
 
@@ -42,7 +42,7 @@ final class Sources {
     private static Stream<Path> listRecursively(Path directory) {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries
-                    .filter(path -> !NOT_OURS.contains(path.getFileName().toString()))
+                    .filter(path -> !EXCLUDED_DIRECTORIES.contains(path.getFileName().toString()))
                     .flatMap(path -> Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) ? listRecursively(path) : Stream.of(path))
                     .toList()
                     .stream();

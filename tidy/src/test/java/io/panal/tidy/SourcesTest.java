@@ -29,10 +29,10 @@ class SourcesTest {
     private static final Pattern FILTER_AS_IF = Pattern.compile("\\.(filter|takeWhile|dropWhile)\\(\\s*_\\s*->");
 
     /// Text blocks, strings, characters and comments.
-    private static final Pattern PROSE =
+    private static final Pattern LITERAL_OR_COMMENT =
             Pattern.compile("(?s)\"{3}.*?(?<!\\\\)\"{3}|\"(?:[^\"\\\\]++|\\\\.)*+\"|'\\\\?.'|//[^\\n]*|/\\*.*?\\*/");
 
-    private static final int LOOP_REACH = 10;
+    private static final int LOOP_LOOKBACK_LINES = 10;
     private static final Pattern CLASS = Pattern.compile("\\bio\\.panal(\\.[a-z]\\w*)+\\.[A-Z]\\w*");
     /// Made by the build from BuildKit's and containerd's definitions.
     private static final Pattern GENERATED = Pattern.compile("io\\.panal\\.(buildkit|containerd)\\..*");
@@ -137,7 +137,7 @@ class SourcesTest {
         for (Path source : Sources.filesEndingWith(".java")) {
             List<String> lines = Sources.lines(source);
             for (int i = 0; i < lines.size() && source.toString().contains("/src/test/java/"); i++) {
-                boolean isPolling = lines.subList(Math.max(0, i - LOOP_REACH), i).stream()
+                boolean isPolling = lines.subList(Math.max(0, i - LOOP_LOOKBACK_LINES), i).stream()
                         .anyMatch(line -> LOOP.matcher(line).matches());
                 if (PAUSE.matcher(lines.get(i)).find() && !isPolling) {
                     guesses.add(Sources.formatLocation(source, i));
@@ -180,7 +180,7 @@ class SourcesTest {
 
     /// The indexes of the lines where the pattern begins outside comments and literals.
     private static List<Integer> codeLinesWith(Pattern pattern, String text) {
-        String code = PROSE.matcher(text).replaceAll(prose -> prose.group().replaceAll("[^\\n]+", " "));
+        String code = LITERAL_OR_COMMENT.matcher(text).replaceAll(prose -> prose.group().replaceAll("[^\\n]+", " "));
         return pattern.matcher(code)
                 .results()
                 .map(found -> (int) code.substring(0, found.start() + 1).lines().count() - 1)

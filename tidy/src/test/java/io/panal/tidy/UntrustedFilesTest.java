@@ -23,16 +23,16 @@ import org.junit.jupiter.api.Test;
 /// The lists of exceptions are compared exactly, so none outlives its reason.
 class UntrustedFilesTest {
     /// Java's ways through a tree go by paths, so a link that is swapped in leads them elsewhere.
-    private static final String WALKS = "Files\\.(walk|walkFileTree|find)|File\\.list(Files)?";
+    private static final String TREE_WALK_METHODS = "Files\\.(walk|walkFileTree|find)|File\\.list(Files)?";
 
     /// These open whatever has the name: a link's target, a FIFO, a device. Some also read without a limit.
-    private static final String OPENS = WALKS
+    private static final String OPEN_BY_NAME_METHODS = TREE_WALK_METHODS
             + "|Files\\.(new[A-Z]\\w+|read(AllBytes|AllLines|String)|lines|list|write\\w*|copy|mismatch|setLastModifiedTime)"
             + "|Directories\\.\\w+"
             + "|(Asynchronous)?FileChannel\\.open|(File(Input|Output)Stream|File(Reader|Writer)|RandomAccessFile)\\.<init>";
 
     /// Who calls one of these has a stranger's paths, or runs under a stranger's root.
-    private static final String STRANGERS = "PrivateRoot\\.\\w+|FileHandle\\.\\w+|FileArchive\\.\\w+|Volume\\.data"
+    private static final String UNTRUSTED_PATH_METHODS = "PrivateRoot\\.\\w+|FileHandle\\.\\w+|FileArchive\\.\\w+|Volume\\.data"
             + "|Containers\\.(files|filesOf|ownFiles|writtenFiles)|LayerFiles\\.layers|WritableLayer\\.(upper|lower)"
             + "|Accounts\\.under|ImagePaths\\.\\w+|Machines\\.root|Folder\\.(upper|data)";
 
@@ -41,7 +41,7 @@ class UntrustedFilesTest {
 
     @Test
     void onlyTrustedTreesAreWalkedByPath() {
-        assertThat(callers(Code.MAIN.stream(), WALKS).stream()
+        assertThat(callers(Code.MAIN.stream(), TREE_WALK_METHODS).stream()
                         .map(caller -> caller.split("\\.", 2)[0])
                         .distinct())
                 .containsExactlyInAnyOrder(
@@ -100,7 +100,7 @@ class UntrustedFilesTest {
         JavaClasses offender = new ClassFileImporter().importClasses(Offender.class);
 
         assertThat(findUnsafeOpens(offender)).containsExactly("Offender.read", "Offender.walk");
-        assertThat(callers(offender.stream(), WALKS)).containsExactly("Offender.walk");
+        assertThat(callers(offender.stream(), TREE_WALK_METHODS)).containsExactly("Offender.walk");
     }
 
     static final class Offender {
@@ -118,10 +118,10 @@ class UntrustedFilesTest {
     /// A class counts together with the classes inside it.
     private static Set<String> findUnsafeOpens(JavaClasses classes) {
         Set<String> exposed = classes.stream()
-                .filter(each -> !callers(Stream.of(each), STRANGERS).isEmpty())
+                .filter(type -> !callers(Stream.of(type), UNTRUSTED_PATH_METHODS).isEmpty())
                 .map(UntrustedFilesTest::outermost)
                 .collect(Collectors.toSet());
-        return callers(classes.stream().filter(each -> exposed.contains(outermost(each))), OPENS);
+        return callers(classes.stream().filter(type -> exposed.contains(outermost(type))), OPEN_BY_NAME_METHODS);
     }
 
     private static String outermost(JavaClass type) {
@@ -131,7 +131,7 @@ class UntrustedFilesTest {
     /// The methods that call or refer to a method whose `Class.name` matches.
     private static Set<String> callers(Stream<JavaClass> classes, String called) {
         var isCalled = Pattern.compile(called).asMatchPredicate();
-        return classes.flatMap(each -> each.getAccessesFromSelf().stream())
+        return classes.flatMap(type -> type.getAccessesFromSelf().stream())
                 .filter(access -> isCalled.test(access.getTargetOwner().getSimpleName() + "." + access.getName()))
                 .map(UntrustedFilesTest::origin)
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -21,7 +21,7 @@ final class Features {
     private static final Id<Service> WEB = new Id<>("web");
 
     /// Name, then fields of the service, of its task template and of its container. A backtick is a quote in a label.
-    private static final String ALL = """
+    private static final String FEATURE_TABLE = """
             plain | | |
             slot volumes | | | 'Mounts': [{'Type': 'volume', 'Source': 'd{{.Task.Slot}}', 'Target': '/d'}],
             moving volumes | | | 'Mounts': [{'Type': 'volume', 'Source': 'd{{.Task.Slot}}', 'Target': '/d', 'VolumeOptions': {'Labels': {'io.panal.volume.move': 'drain'}}}],
@@ -46,14 +46,14 @@ final class Features {
 
     private Features() {}
 
-    /// @param only a regular expression for the features' names
-    static void measure(int nodes, int few, int many, String only) {
+    /// @param namePattern a regular expression for the features' names
+    static void measure(int nodes, int few, int many, String namePattern) {
         System.out.printf("ms at %d and %d replicas on %d nodes%n%-16s", few, many, nodes, "");
         PHASES.forEach(phase -> System.out.printf("%14s", phase));
         System.out.println("  growth");
-        for (String line : ALL.lines().toList()) {
+        for (String line : FEATURE_TABLE.lines().toList()) {
             List<String> feature = Arrays.stream(line.split("\\|", -1)).map(String::strip).toList();
-            if (!feature.getFirst().matches(only)) {
+            if (!feature.getFirst().matches(namePattern)) {
                 continue;
             }
             int rounds = Integer.getInteger("rounds", 1);
@@ -118,18 +118,18 @@ final class Features {
         return leader;
     }
 
-    private static void createNetwork(Leader leader, String name, int octet, String more) {
+    private static void createNetwork(Leader leader, String name, int octet, String extraFields) {
         String json = "{'Name': '%s', 'Driver': 'overlay', %s 'IPAM': {'Config': [{'Subnet': '10.%d.0.0/14'}]}}";
-        leader.submit(new Command.CreateNetwork(new Id<>(name), parseSingleQuotedJson(json.formatted(name, more, octet), Network.NetworkSpec.class)));
+        leader.submit(new Command.CreateNetwork(new Id<>(name), parseSingleQuotedJson(json.formatted(name, extraFields, octet), Network.NetworkSpec.class)));
     }
 
-    private static ServiceSpec spec(List<String> feature, int replicas, int edition) {
+    private static ServiceSpec spec(List<String> feature, int replicas, int imageTag) {
         String mode = feature.getFirst().equals("job")
                 ? "'Mode': {'ReplicatedJob': {'MaxConcurrent': %1$d, 'TotalCompletions': %1$d}}".formatted(replicas)
                 : "'Mode': {'Replicated': {'Replicas': %d}}, 'UpdateConfig': {'Parallelism': 0, 'Order': '%s'}"
                         .formatted(replicas, feature.getFirst().equals("start-first") ? "start-first" : "stop-first");
         String json = "{'Name': 'web', %s, %s 'TaskTemplate': {%s 'ContainerSpec': {%s 'Image': 'nginx:%d'}}}";
-        return parseSingleQuotedJson(json.formatted(mode, feature.get(1), feature.get(2), feature.get(3), edition), ServiceSpec.class);
+        return parseSingleQuotedJson(json.formatted(mode, feature.get(1), feature.get(2), feature.get(3), imageTag), ServiceSpec.class);
     }
 
     private static <T> T parseSingleQuotedJson(String json, Class<T> type) {

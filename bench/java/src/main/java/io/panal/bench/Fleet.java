@@ -27,13 +27,13 @@ import java.util.SplittableRandom;
 
 /// States of clusters that have come to rest: nodes that are ready, and services whose tasks run on them.
 final class Fleet {
-    static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
+    static final Instant START_TIME = Instant.parse("2026-01-01T00:00:00Z");
     static final Id<Node> MANAGER = new Id<>("manager00000000000000000a");
-    private static final int BATCH = 1_000;
+    private static final int CHANGES_PER_BATCH = 1_000;
     private static final long GIB = 1L << 30;
-    private static final long CORE = 1_000_000_000L;
+    private static final long NANO_CPUS_PER_CORE = 1_000_000_000L;
 
-    private final SplittableRandom chance = new SplittableRandom(1);
+    private final SplittableRandom random = new SplittableRandom(1);
     private final List<Change> changes = new ArrayList<>();
     private final List<Id<Node>> nodes = new ArrayList<>();
     private View view = View.EMPTY;
@@ -63,7 +63,7 @@ final class Fleet {
     /// 25 characters of base 36, as real ones are.
     private <T> Id<T> randomId() {
         byte[] bytes = new byte[16];
-        chance.nextBytes(bytes);
+        random.nextBytes(bytes);
         String text = new BigInteger(1, bytes).toString(36);
         return new Id<>("0".repeat(25 - text.length()) + text);
     }
@@ -72,7 +72,7 @@ final class Fleet {
         return new Node.Description(
                 hostname,
                 new TaskSpec.Platform("x86_64", "linux"),
-                new TaskSpec.Resources(64 * CORE, 256 * GIB, List.of()),
+                new TaskSpec.Resources(64 * NANO_CPUS_PER_CORE, 256 * GIB, List.of()),
                 new Node.Engine("29.0.0", Map.of(), List.of()),
                 new Node.TlsInfo("", "", ""),
                 List.of());
@@ -86,30 +86,30 @@ final class Fleet {
         return spec(name, replicas, "");
     }
 
-    /// @param more further fields of the task's template, each followed by a comma
-    static ServiceSpec spec(String name, long replicas, String more) {
+    /// @param extraFields further fields of the task's template, each followed by a comma
+    static ServiceSpec spec(String name, long replicas, String extraFields) {
         String json = """
                 {"Name": "%s", "TaskTemplate": {%s "ContainerSpec": {"Image": "nginx:1.27"}, "Resources": {"Reservations":
                 {"NanoCPUs": 10000000, "MemoryBytes": 1048576}}}, "Mode": {"Replicated": {"Replicas": %d}}}
-                """.formatted(name, more, replicas);
+                """.formatted(name, extraFields, replicas);
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
     /// Services whose tasks all run, dealt out over the workers.
-    Fleet addRunningServices(int services, int tasksOfEach) {
-        int place = 0;
+    Fleet addRunningServices(int services, int tasksPerService) {
+        int nodeIndex = 0;
         for (int i = 0; i < services; i++) {
-            ServiceSpec spec = spec("service-" + i, tasksOfEach);
+            ServiceSpec spec = spec("service-" + i, tasksPerService);
             Id<Service> id = randomId();
             Revision revision = new Revision(randomId(), Meta.UNSTAMPED, id, spec.taskTemplate(), spec.hostPorts(), "");
             put(revision);
-            put(Service.create(id, spec, revision.id(), BEGIN));
-            for (int slot = 1; slot <= tasksOfEach; slot++) {
-                Id<Node> node = nodes.get(place++ % nodes.size());
-                put(Task.create(randomId(), new Task.Origin(id, slot, revision.id(), 0), TaskState.RUNNING, BEGIN)
-                        .withAllocation(List.of(), BEGIN)
-                        .assignedTo(node, BEGIN)
-                        .withReportedStatus(TaskStatus.of(BEGIN, TaskState.RUNNING, "started")
+            put(Service.create(id, spec, revision.id(), START_TIME));
+            for (int slot = 1; slot <= tasksPerService; slot++) {
+                Id<Node> node = nodes.get(nodeIndex++ % nodes.size());
+                put(Task.create(randomId(), new Task.Origin(id, slot, revision.id(), 0), TaskState.RUNNING, START_TIME)
+                        .withAllocation(List.of(), START_TIME)
+                        .assignedTo(node, START_TIME)
+                        .withReportedStatus(TaskStatus.of(START_TIME, TaskState.RUNNING, "started")
                                 .withContainer(new TaskStatus.ContainerStatus(randomContainerId(), 4711, 0))));
             }
         }
@@ -118,20 +118,20 @@ final class Fleet {
 
     private String randomContainerId() {
         byte[] bytes = new byte[32];
-        chance.nextBytes(bytes);
+        random.nextBytes(bytes);
         return "%064x".formatted(new BigInteger(1, bytes));
     }
 
     private void put(Stored<?> object) {
         changes.add(new Change.Put(object));
-        if (changes.size() == BATCH) {
+        if (changes.size() == CHANGES_PER_BATCH) {
             commit();
         }
     }
 
     /// By way of the log's bytes, as each manager reads them: what it holds is its own.
     private void commit() {
-        Batch batch = new Batch(BEGIN, changes);
+        Batch batch = new Batch(START_TIME, changes);
         view = view.after(Codec.BINARY.read(Codec.BINARY.write(batch), Batch.class));
         changes.clear();
     }

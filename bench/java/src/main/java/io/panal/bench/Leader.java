@@ -37,7 +37,7 @@ final class Leader {
     private final Manager manager = new Manager();
     private final Deque<ManagerEvent> events = new ArrayDeque<>();
     private final Map<Id<Node>, LastOrders> sessions = new LinkedHashMap<>();
-    private Instant now = Fleet.BEGIN.plusSeconds(1);
+    private Instant now = Fleet.START_TIME.plusSeconds(1);
     private View view;
     private long requests;
     private int batches;
@@ -106,26 +106,26 @@ final class Leader {
 
     private void simulateNode(ManagerEffect.Assign order) {
         long begin = THREADS.getCurrentThreadCpuTime();
-        Downward told = sessions.get(order.node()).encode(order.session(), order.assignments());
+        Downward message = sessions.get(order.node()).encode(order.session(), order.assignments());
         turnNanos += THREADS.getCurrentThreadCpuTime() - begin;
-        List<Assignment> fresh = told instanceof Downward.Changes news
-                ? news.changes().tasks().put()
+        List<Assignment> changedTasks = message instanceof Downward.Changes delta
+                ? delta.changes().tasks().put()
                 : order.assignments().tasks();
         events.add(new ManagerEvent.Connected(order.node(), order.session(), order.assignments().generation()));
         confirmVolumes(order);
-        if (!fresh.isEmpty()) {
+        if (!changedTasks.isEmpty()) {
             events.add(new ManagerEvent.Reported(
                     order.node(),
                     order.session(),
-                    fresh.stream().map(this::reportInDesiredState).toList()));
+                    changedTasks.stream().map(this::reportInDesiredState).toList()));
         }
     }
 
     private void confirmVolumes(ManagerEffect.Assign order) {
         List<VolumeOrder> volumes = order.assignments().volumes();
-        if (volumes.stream().anyMatch(each -> each.role() instanceof VolumeOrder.Own ownership && ownership.state() == Volume.State.EXPECTED)) {
+        if (volumes.stream().anyMatch(volume -> volume.role() instanceof VolumeOrder.Own ownership && ownership.state() == Volume.State.EXPECTED)) {
             List<VolumeReports.Report> reports = volumes.stream()
-                    .map(each -> new VolumeReports.Report(each.volume(), each.epoch(), new VolumeReports.Kept(each.epoch(), 0, "")))
+                    .map(volume -> new VolumeReports.Report(volume.volume(), volume.epoch(), new VolumeReports.Kept(volume.epoch(), 0, "")))
                     .toList();
             events.add(new ManagerEvent.VolumesReported(order.node(), order.session(), new VolumeReports(reports, Map.of())));
         }

@@ -70,11 +70,11 @@ final class Lists {
                 view,
                 new SwarmStanding.Manager(Fleet.MANAGER, Optional.of(Fleet.MANAGER)));
         if (result instanceof ApiResult.StreamedList(var elements)) {
-            int bytes = elements.mapToInt(each -> Codec.JSON.write(each).length + 1).sum();
+            int bytes = elements.mapToInt(element -> Codec.JSON.write(element).length + 1).sum();
             return "%.0f ms, %,d bytes".formatted((threads.getCurrentThreadCpuTime() - begin) / 1e6, bytes);
         }
         if (result instanceof ApiResult.Costly(var response)) {
-            int bytes = Codec.JSON.write(response.apply(Fleet.BEGIN.plusSeconds(60)).body().orElseThrow()).length;
+            int bytes = Codec.JSON.write(response.apply(Fleet.START_TIME.plusSeconds(60)).body().orElseThrow()).length;
             return "%.0f ms, %,d bytes".formatted((threads.getCurrentThreadCpuTime() - begin) / 1e6, bytes);
         }
         throw new IllegalStateException("%s got the response %s".formatted(path, result));

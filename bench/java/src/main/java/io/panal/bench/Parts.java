@@ -34,53 +34,53 @@ import io.panal.core.codec.Codec;
 @Measurement(iterations = 3, time = 1)
 @Fork(1)
 public class Parts {
-    private static final int CHANGES = 1_000;
+    private static final int CHANGES_PER_BATCH = 1_000;
 
     @Param({"10000", "300000"})
     public int tasks;
 
-    private final SplittableRandom chance = new SplittableRandom(1);
+    private final SplittableRandom random = new SplittableRandom(1);
     private View view = View.EMPTY;
-    private List<Task> all = List.of();
+    private List<Task> allTasks = List.of();
     private Batch batch = new Batch(Instant.EPOCH, List.of());
-    private byte[] entry = {};
+    private byte[] encodedBatch = {};
 
     @Setup
     public void fill() {
         view = new Fleet(1_000).addRunningServices(tasks / 100, 100).view();
-        all = List.copyOf(view.tasks().all());
+        allTasks = List.copyOf(view.tasks().all());
         batch = randomShutdownBatch();
-        entry = Codec.BINARY.write(batch);
+        encodedBatch = Codec.BINARY.write(batch);
     }
 
     private Batch randomShutdownBatch() {
         return new Batch(
-                Fleet.BEGIN,
-                chance.ints(CHANGES, 0, tasks)
-                        .<Change>mapToObj(at -> new Change.Put(all.get(at).withDesiredState(TaskState.SHUTDOWN)))
+                Fleet.START_TIME,
+                random.ints(CHANGES_PER_BATCH, 0, tasks)
+                        .<Change>mapToObj(at -> new Change.Put(allTasks.get(at).withDesiredState(TaskState.SHUTDOWN)))
                         .toList());
     }
 
     @Benchmark
     public Optional<Task> find() {
-        return view.tasks().find(all.get(chance.nextInt(tasks)).id());
+        return view.tasks().find(allTasks.get(random.nextInt(tasks)).id());
     }
 
     @Benchmark
-    @OperationsPerInvocation(CHANGES)
+    @OperationsPerInvocation(CHANGES_PER_BATCH)
     public View apply() {
         return view.after(randomShutdownBatch());
     }
 
     @Benchmark
-    @OperationsPerInvocation(CHANGES)
+    @OperationsPerInvocation(CHANGES_PER_BATCH)
     public byte[] encode() {
         return Codec.BINARY.write(batch);
     }
 
     @Benchmark
-    @OperationsPerInvocation(CHANGES)
+    @OperationsPerInvocation(CHANGES_PER_BATCH)
     public Batch decode() {
-        return Codec.BINARY.read(entry, Batch.class);
+        return Codec.BINARY.read(encodedBatch, Batch.class);
     }
 }

@@ -41,23 +41,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// `NODES TOKEN MANAGER...`; prints the numbers of connected nodes and of ended sessions every second.
 public final class SimulatedNodes {
-    private static final Duration HEARTBEAT = Duration.ofSeconds(5);
-    private static final int JOINING_AT_ONCE = 16;
-    private static final AtomicInteger CONNECTED = new AtomicInteger();
-    private static final AtomicInteger ENDED = new AtomicInteger();
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
+    private static final int CONCURRENT_JOINS_MAX = 16;
+    private static final AtomicInteger CONNECTED_NODES = new AtomicInteger();
+    private static final AtomicInteger ENDED_SESSIONS = new AtomicInteger();
 
     private SimulatedNodes() {}
 
     public static void main(String[] arguments) throws InterruptedException {
         JoinToken token = JoinToken.parse(arguments[1]).orElseThrow();
         List<String> managers = List.of(arguments).subList(2, arguments.length);
-        var joining = Executors.newFixedThreadPool(JOINING_AT_ONCE, Thread.ofVirtual().factory());
+        var joining = Executors.newFixedThreadPool(CONCURRENT_JOINS_MAX, Thread.ofVirtual().factory());
         for (int i = 0; i < Integer.parseInt(arguments[0]); i++) {
             int number = i;
             joining.execute(() -> runExpectingNoInterrupt(() -> new Worker(number, token, managers).start()));
         }
         while (!System.out.checkError()) {
-            System.out.println(CONNECTED.get() + " " + ENDED.get());
+            System.out.println(CONNECTED_NODES.get() + " " + ENDED_SESSIONS.get());
             Thread.sleep(Duration.ofSeconds(1));
         }
     }
@@ -79,9 +79,9 @@ public final class SimulatedNodes {
         private final String address;
         private final NodeLink link;
         private final BlockingQueue<Upward> outgoing = new LinkedBlockingQueue<>();
-        private final Map<Id<Task>, Report> reported = new HashMap<>();
+        private final Map<Id<Task>, Report> lastReports = new HashMap<>();
         private NetworkOrders network = NetworkOrders.NONE;
-        private volatile boolean isWelcome;
+        private volatile boolean isSessionAccepted;
 
         Worker(int number, JoinToken token, List<String> managers) throws InterruptedException {
             description = Fleet.description("simulated-" + number);
@@ -101,15 +101,15 @@ public final class SimulatedNodes {
 
         /// Has its own thread, as in a real node: sending may wait until the received messages are read.
         private void sendMessages() throws InterruptedException {
-            Deadline beat = Deadline.after(HEARTBEAT);
+            Deadline beat = Deadline.after(HEARTBEAT_INTERVAL);
             while (true) {
                 Upward message = outgoing.poll(beat.remaining().toNanos(), TimeUnit.NANOSECONDS);
                 if (message != null) {
                     link.send(Codec.BINARY.write(message));
                 }
                 if (beat.isOver()) {
-                    beat = Deadline.after(HEARTBEAT);
-                    if (isWelcome) {
+                    beat = Deadline.after(HEARTBEAT_INTERVAL);
+                    if (isSessionAccepted) {
                         send(new Upward.Heartbeat());
                     }
                 }
@@ -122,16 +122,16 @@ public final class SimulatedNodes {
 
         @Override
         public void onConnected(String manager) {
-            CONNECTED.incrementAndGet();
+            CONNECTED_NODES.incrementAndGet();
             outgoing.clear();
             send(new Upward.Hello(description, address, ""));
         }
 
         @Override
         public void onDisconnected(String reason) {
-            isWelcome = false;
-            CONNECTED.decrementAndGet();
-            ENDED.incrementAndGet();
+            isSessionAccepted = false;
+            CONNECTED_NODES.decrementAndGet();
+            ENDED_SESSIONS.incrementAndGet();
             System.err.println("session ended reason=" + reason);
         }
 
@@ -139,8 +139,8 @@ public final class SimulatedNodes {
         public void onMessage(byte[] message) {
             switch (Codec.BINARY.read(message, Downward.class)) {
                 case Downward.Welcome _ -> {
-                    isWelcome = true;
-                    report(List.copyOf(reported.values()));
+                    isSessionAccepted = true;
+                    report(List.copyOf(lastReports.values()));
                 }
                 case Downward.Orders(String _, Assignments all, var _, var _) -> {
                     send(new Upward.Connected(all.generation()));
@@ -152,7 +152,7 @@ public final class SimulatedNodes {
                         network = changes.rest().network();
                         send(new Upward.Connected(changes.rest().generation()));
                     }
-                    changes.tasks().gone().forEach(reported::remove);
+                    changes.tasks().gone().forEach(lastReports::remove);
                     reportDesiredStates(changes.tasks().put());
                 }
                 case Downward.Hosted _, Downward.OfImages _, Downward.Released _, Downward.OfLeases _, Downward.Taken _, Downward.Surroundings _ -> {}
@@ -160,23 +160,23 @@ public final class SimulatedNodes {
         }
 
         private void reportDesiredStates(List<Assignment> orders) {
-            List<Report> news = new ArrayList<>();
+            List<Report> reports = new ArrayList<>();
             for (Assignment order : orders) {
                 TaskState state = order.desired().compareTo(TaskState.RUNNING) > 0 ? TaskState.SHUTDOWN : order.desired();
-                Report known = reported.get(order.task());
+                Report known = lastReports.get(order.task());
                 if (known == null || known.status().state() != state) {
                     byte[] container = new byte[32];
                     ThreadLocalRandom.current().nextBytes(container);
-                    news.add(new Report(order.task(), TaskStatus.of(Instant.now(), state, "started")
+                    reports.add(new Report(order.task(), TaskStatus.of(Instant.now(), state, "started")
                             .withContainer(new TaskStatus.ContainerStatus(HexFormat.of().formatHex(container), 4711, 0))));
-                    reported.put(order.task(), news.getLast());
+                    lastReports.put(order.task(), reports.getLast());
                     if (state == TaskState.RUNNING && order.service().name().equals("crashing")) {
-                        Report started = news.getLast();
+                        Report started = reports.getLast();
                         Thread.startVirtualThread(() -> runExpectingNoInterrupt(() -> reportFailureAfterDelay(started)));
                     }
                 }
             }
-            report(news);
+            report(reports);
         }
 
         private void reportFailureAfterDelay(Report started) throws InterruptedException {

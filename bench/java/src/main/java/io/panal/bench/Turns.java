@@ -20,8 +20,8 @@ import java.util.TreeMap;
 /// `place NODES TASKS [SERVICES]`, `steps NODES TASKS`, or `more`, `waiting`, `network`, `what-if` or `lists`
 /// with `NODES SERVICES TASKS_OF_EACH`
 public final class Turns {
-    private static final String IN_NETWORK = "\"Networks\": [{\"Target\": \"net\"}],";
-    private static final String NOWHERE = "\"Placement\": {\"Constraints\": [\"node.labels.zone==none\"]},";
+    private static final String NETWORK_ATTACHMENT_JSON = "\"Networks\": [{\"Target\": \"net\"}],";
+    private static final String UNSATISFIABLE_PLACEMENT_JSON = "\"Placement\": {\"Constraints\": [\"node.labels.zone==none\"]},";
 
     private Turns() {}
 
@@ -53,22 +53,22 @@ public final class Turns {
                 leader.submit(new Command.CreateService(
                         new Id<>("service" + i), Fleet.spec("web" + i, tasks / services), ""));
             }
-            Map<String, Integer> each = new TreeMap<>();
+            Map<String, Integer> tasksPerNode = new TreeMap<>();
             for (Task task : leader.view().tasks().all()) {
                 if (task.isAssigned()) {
-                    each.merge(task.nodeId().orElseThrow().value(), 1, Integer::sum);
+                    tasksPerNode.merge(task.nodeId().orElseThrow().value(), 1, Integer::sum);
                 }
             }
-            int placed = each.values().stream().mapToInt(Integer::intValue).sum();
+            int placed = tasksPerNode.values().stream().mapToInt(Integer::intValue).sum();
             double seconds = (leader.turnMillis() + leader.commitMillis()) / 1_000;
             System.out.printf(
                     "round %d: %,d tasks on %,d nodes (%d to %d on each) in %d batches: turns %.0f ms, commits %.0f ms,"
                             + " %,.0f a second%n",
                     round,
                     placed,
-                    each.size(),
-                    each.values().stream().min(Integer::compare).orElse(0),
-                    each.values().stream().max(Integer::compare).orElse(0),
+                    tasksPerNode.size(),
+                    tasksPerNode.values().stream().min(Integer::compare).orElse(0),
+                    tasksPerNode.values().stream().max(Integer::compare).orElse(0),
                     leader.batches(),
                     leader.turnMillis(),
                     leader.commitMillis(),
@@ -76,9 +76,9 @@ public final class Turns {
         }
     }
 
-    private static void measureOneMoreService(int nodes, int services, int tasksOfEach) {
+    private static void measureOneMoreService(int nodes, int services, int tasksPerService) {
         long before = usedHeapBytes();
-        View view = new Fleet(nodes).addRunningServices(services, tasksOfEach).view();
+        View view = new Fleet(nodes).addRunningServices(services, tasksPerService).view();
         long after = usedHeapBytes();
         System.out.printf(
                 "%,d tasks run: %d bytes of heap for each%n",
@@ -96,11 +96,11 @@ public final class Turns {
     }
 
     /// Half of the services find no node, the others no address.
-    private static void measureWithPendingTasks(int nodes, int services, int tasksOfEach) {
+    private static void measureWithPendingTasks(int nodes, int services, int tasksPerService) {
         Leader leader = new Leader(new Fleet(nodes).view());
         createNetwork(leader, "10.200.0.0/29");
         for (int i = 0; i < services; i++) {
-            createService(leader, "waiting" + i, tasksOfEach, i % 2 == 0 ? NOWHERE : IN_NETWORK);
+            createService(leader, "waiting" + i, tasksPerService, i % 2 == 0 ? UNSATISFIABLE_PLACEMENT_JSON : NETWORK_ATTACHMENT_JSON);
         }
         System.out.printf("%,d tasks wait%n", leader.view().tasks().all().stream().filter(task -> !task.isAssigned()).count());
         for (int round = 0; round < 4; round++) {
@@ -115,21 +115,21 @@ public final class Turns {
     }
 
     /// Every node of the network gets orders for each new task: when it has its address, and when it runs.
-    private static void measureOverlayUpdates(int nodes, int services, int tasksOfEach) {
+    private static void measureOverlayUpdates(int nodes, int services, int tasksPerService) {
         Leader leader = new Leader(new Fleet(nodes).view());
         createNetwork(leader, "10.200.0.0/14");
         for (int i = 0; i < services; i++) {
-            createService(leader, "web" + i, tasksOfEach, IN_NETWORK);
+            createService(leader, "web" + i, tasksPerService, NETWORK_ATTACHMENT_JSON);
         }
         leader.connect();
-        int quiet = 1 + nodes / 500;
-        leader.advanceTime(quiet);
+        int settleSeconds = 1 + nodes / 500;
+        leader.advanceTime(settleSeconds);
         System.out.printf("%,d tasks on one network%n", leader.view().tasks().size());
         List<Double> millis = new ArrayList<>();
         for (int round = 0; round < 40; round++) {
             leader.resetCounters();
-            createService(leader, "one" + round, 1, IN_NETWORK);
-            leader.advanceTime(quiet);
+            createService(leader, "one" + round, 1, NETWORK_ATTACHMENT_JSON);
+            leader.advanceTime(settleSeconds);
             millis.add(leader.turnMillis());
         }
         System.out.printf(
@@ -150,7 +150,7 @@ public final class Turns {
         measureStep("a job with %,d tasks".formatted(tasks), nodes, "", job.formatted(tasks - 100, tasks));
     }
 
-    private static void measureStep(String what, int nodes, String update, String mode) {
+    private static void measureStep(String description, int nodes, String update, String mode) {
         String json = "{\"Name\": \"web\", %s\"Mode\": %s, \"TaskTemplate\": {\"ContainerSpec\": {\"Image\": \"nginx:%d\"}}}";
         Id<Service> id = new Id<>("web");
         Leader leader = new Leader(new Fleet(nodes).view());
@@ -172,15 +172,15 @@ public final class Turns {
             leader.advanceTime(1);
             millis.add(leader.turnMillis());
         }
-        System.out.printf("%s: %.2f ms for each step, with %.1f changes%n", what, median(millis), (leader.view().version() - versions) / 40.0);
+        System.out.printf("%s: %.2f ms for each step, with %.1f changes%n", description, median(millis), (leader.view().version() - versions) / 40.0);
     }
 
     private static ServiceSpec spec(String json) {
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
-    private static void createService(Leader leader, String name, int replicas, String more) {
-        leader.submit(new Command.CreateService(new Id<>(name), Fleet.spec(name, replicas, more), ""));
+    private static void createService(Leader leader, String name, int replicas, String extraFields) {
+        leader.submit(new Command.CreateService(new Id<>(name), Fleet.spec(name, replicas, extraFields), ""));
     }
 
     private static void createNetwork(Leader leader, String subnet) {

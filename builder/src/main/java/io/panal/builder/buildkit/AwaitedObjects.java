@@ -12,50 +12,50 @@ import java.util.Map;
 final class AwaitedObjects<T> {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private static final int MOST_RETIRED = 16;
+    private static final int RETIRED_MAX = 16;
 
-    private final String what;
-    private final Map<String, T> all = new HashMap<>();
+    private final String kindName;
+    private final Map<String, T> objectsById = new HashMap<>();
     private final ArrayDeque<String> retired = new ArrayDeque<>();
 
-    /// @param what name of the kind of object, for error messages
-    AwaitedObjects(String what) {
-        this.what = what;
+    /// @param kindName name of the kind of object, for error messages
+    AwaitedObjects(String kindName) {
+        this.kindName = kindName;
     }
 
-    synchronized void add(String id, T thing) {
-        if (all.putIfAbsent(id, thing) != null) {
+    synchronized void add(String id, T object) {
+        if (objectsById.putIfAbsent(id, object) != null) {
             throw Status.ALREADY_EXISTS
-                    .withDescription("%s %s already exists".formatted(what, id))
+                    .withDescription("%s %s already exists".formatted(kindName, id))
                     .asRuntimeException();
         }
         notifyAll();
     }
 
     synchronized void remove(String id) {
-        all.remove(id);
+        objectsById.remove(id);
     }
 
     /// Like [#remove], but later, so that a slow client still finds the object.
     synchronized void retire(String id) {
         retired.add(id);
-        if (retired.size() > MOST_RETIRED) {
-            all.remove(retired.remove());
+        if (retired.size() > RETIRED_MAX) {
+            objectsById.remove(retired.remove());
         }
     }
 
     synchronized T require(String id) throws InterruptedException {
         Deadline deadline = Deadline.after(TIMEOUT);
-        T thing = all.get(id);
-        while (thing == null) {
+        T object = objectsById.get(id);
+        while (object == null) {
             if (deadline.isOver()) {
                 throw Status.NOT_FOUND
-                        .withDescription("no such %s: %s".formatted(what, id))
+                        .withDescription("no such %s: %s".formatted(kindName, id))
                         .asRuntimeException();
             }
             wait(Math.max(1, deadline.remaining().toMillis()));
-            thing = all.get(id);
+            object = objectsById.get(id);
         }
-        return thing;
+        return object;
     }
 }

@@ -30,9 +30,9 @@ public final class BaseImages implements Build.BaseImageResolver {
     private final LocalImages images;
     private final ImageStore store;
     private final Builds builds;
-    private final boolean isPulled;
+    private final boolean alwaysPulls;
     private final PullRunner client;
-    private final Set<String> fresh = ConcurrentHashMap.newKeySet();
+    private final Set<String> pulledImages = ConcurrentHashMap.newKeySet();
 
     /// Runs a pull with the client's credentials, and shows it.
     public interface PullRunner {
@@ -44,43 +44,43 @@ public final class BaseImages implements Build.BaseImageResolver {
                 throws IOException, InterruptedException;
     }
 
-    /// @param isPulled whether to ask the registry even for images that are stored here
-    public BaseImages(LocalImages images, Builds builds, boolean isPulled, PullRunner client) {
+    /// @param alwaysPulls whether to ask the registry even for images that are stored here
+    public BaseImages(LocalImages images, Builds builds, boolean alwaysPulls, PullRunner client) {
         this.images = images;
         this.store = images.store();
         this.builds = builds;
-        this.isPulled = isPulled;
+        this.alwaysPulls = alwaysPulls;
         this.client = client;
     }
 
     @Override
-    public StoredImage image(String name, Optional<Platform> asked) throws IOException, InterruptedException {
-        Platform platform = asked.orElse(BuildPlatform.NATIVE);
+    public StoredImage image(String name, Optional<Platform> requestedPlatform) throws IOException, InterruptedException {
+        Platform platform = requestedPlatform.orElse(BuildPlatform.NATIVE);
         Optional<StoredImage> tagged = builds.find(name);
         if (tagged.isPresent()) {
             tagged = Optional.of(selectPlatform(tagged.get(), platform));
         }
         boolean isId = name.startsWith("sha256:");
-        boolean fits = tagged.isPresent() && (asked.isEmpty() || isId || matchesPlatform(tagged.get(), platform));
+        boolean fits = tagged.isPresent() && (requestedPlatform.isEmpty() || isId || matchesPlatform(tagged.get(), platform));
         boolean takesTag = platform.equals(BuildPlatform.NATIVE) && (tagged.isEmpty() || fits);
-        String aside = ImageStore.BUILD_STEP + "base-"
+        String cacheName = ImageStore.BUILD_STEP + "base-"
                 + Digest.of(name + " " + platform).hex();
-        Optional<StoredImage> here = fits || takesTag ? tagged : store.find(aside);
-        if (here.isPresent() && (!isPulled || isId)) {
-            return here.get();
+        Optional<StoredImage> stored = fits || takesTag ? tagged : store.find(cacheName);
+        if (stored.isPresent() && (!alwaysPulls || isId)) {
+            return stored.get();
         }
-        if (!fresh.contains(aside)) {
+        if (!pulledImages.contains(cacheName)) {
             Reference reference = parseReference(name);
             client.run(reference, (credentials, progress) -> {
                 if (takesTag) {
                     var _ = images.pull(reference, credentials, progress);
                 } else {
-                    images.pullAs(aside, new Puller.Order(reference, credentials, platform), progress);
+                    images.pullAs(cacheName, new Puller.Order(reference, credentials, platform), progress);
                 }
             });
-            fresh.add(aside);
+            pulledImages.add(cacheName);
         }
-        return (takesTag ? builds.find(name) : store.find(aside))
+        return (takesTag ? builds.find(name) : store.find(cacheName))
                 .orElseThrow(() -> new BuildException("No such image: " + name));
     }
 

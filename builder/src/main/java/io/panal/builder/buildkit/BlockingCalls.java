@@ -19,15 +19,15 @@ final class BlockingCalls {
         void run(ClientStream<T> client) throws IOException, InterruptedException;
     }
 
-    static <T> void serveUnary(StreamObserver<T> client, UnaryHandler<T> work) {
-        serveStreaming(client, outlet -> outlet.send(work.handle()));
+    static <T> void serveUnary(StreamObserver<T> client, UnaryHandler<T> handler) {
+        serveStreaming(client, responses -> responses.send(handler.handle()));
     }
 
-    static <T> void serveStreaming(StreamObserver<T> client, StreamingHandler<T> work) {
-        ClientStream<T> outlet = new ClientStream<>((ServerCallStreamObserver<T>) client);
+    static <T> void serveStreaming(StreamObserver<T> client, StreamingHandler<T> handler) {
+        ClientStream<T> responses = new ClientStream<>((ServerCallStreamObserver<T>) client);
         Thread thread = Thread.ofVirtual().name("buildkit-call").unstarted(() -> {
             try {
-                work.run(outlet);
+                handler.run(responses);
                 client.onCompleted();
             } catch (IOException | InterruptedException | RuntimeException failed) {
                 client.onError(Failures.toStatus(failed));
@@ -37,8 +37,8 @@ final class BlockingCalls {
                 client.onError(Failures.toStatus(new IllegalStateException(tooMuch)));
             }
         });
-        outlet.client.setOnCancelHandler(thread::interrupt);
-        outlet.client.setOnReadyHandler(outlet::wake);
+        responses.client.setOnCancelHandler(thread::interrupt);
+        responses.client.setOnReadyHandler(responses::wake);
         thread.start();
     }
 

@@ -18,19 +18,19 @@ import java.util.Optional;
 final class BlockingStream<Q, A> implements Closeable {
     /// Number of messages requested in advance: requesting them one by one would take as long as transferring
     /// them.
-    private static final int AHEAD = 128;
+    private static final int PREFETCH_MESSAGES = 128;
 
     private final ClientCall<Q, A> call;
     private final ArrayDeque<A> arrived = new ArrayDeque<>();
     /// Messages that were read since the last request.
-    private int taken;
+    private int readSinceRequest;
 
-    private Optional<Status> end = Optional.empty();
+    private Optional<Status> closeStatus = Optional.empty();
 
     BlockingStream(Channel channel, MethodDescriptor<Q, A> method) {
         call = channel.newCall(method, CallOptions.DEFAULT);
         call.start(new CallListener(), new Metadata());
-        call.request(AHEAD);
+        call.request(PREFETCH_MESSAGES);
     }
 
     /// Returns the client's next message; empty after its last one.
@@ -39,7 +39,7 @@ final class BlockingStream<Q, A> implements Closeable {
     Optional<A> read() throws IOException, InterruptedException {
         A next;
         synchronized (this) {
-            while (arrived.isEmpty() && end.isEmpty()) {
+            while (arrived.isEmpty() && closeStatus.isEmpty()) {
                 wait();
             }
             next = arrived.poll();
@@ -48,9 +48,9 @@ final class BlockingStream<Q, A> implements Closeable {
                 return Optional.empty();
             }
         }
-        if (++taken == AHEAD / 2) {
-            call.request(taken);
-            taken = 0;
+        if (++readSinceRequest == PREFETCH_MESSAGES / 2) {
+            call.request(readSinceRequest);
+            readSinceRequest = 0;
         }
         return Optional.of(next);
     }
@@ -59,10 +59,10 @@ final class BlockingStream<Q, A> implements Closeable {
     /// ended.
     void write(Q message) throws InterruptedException {
         synchronized (this) {
-            while (!call.isReady() && end.isEmpty()) {
+            while (!call.isReady() && closeStatus.isEmpty()) {
                 wait();
             }
-            if (end.isPresent()) {
+            if (closeStatus.isPresent()) {
                 return;
             }
         }
@@ -70,7 +70,7 @@ final class BlockingStream<Q, A> implements Closeable {
     }
 
     private void throwIfFailed() throws IOException {
-        Status status = end.orElse(Status.OK);
+        Status status = closeStatus.orElse(Status.OK);
         if (!status.isOk()) {
             throw new IOException(status.getDescription() == null ? status.toString() : status.getDescription());
         }
@@ -106,7 +106,7 @@ final class BlockingStream<Q, A> implements Closeable {
         @Override
         public void onClose(Status status, Metadata trailers) {
             synchronized (BlockingStream.this) {
-                end = Optional.of(status);
+                closeStatus = Optional.of(status);
                 BlockingStream.this.notifyAll();
             }
         }

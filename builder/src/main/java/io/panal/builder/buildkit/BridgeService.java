@@ -39,9 +39,9 @@ final class BridgeService extends LLBBridgeImplBase {
         T handle(BuildJob job) throws IOException, InterruptedException;
     }
 
-    private <T> void respond(StreamObserver<T> client, JobHandler<T> work) {
+    private <T> void respond(StreamObserver<T> client, JobHandler<T> handler) {
         String build = CallHeaders.current().build();
-        BlockingCalls.serveUnary(client, () -> work.handle(jobs.require(build).requireAccepted()));
+        BlockingCalls.serveUnary(client, () -> handler.handle(jobs.require(build).requireAccepted()));
     }
 
     @Override

@@ -19,7 +19,7 @@ final class BuildJob {
     private final boolean hasHostNetwork;
     private final BuildProgress progress = new BuildProgress();
     private final Map<String, StoredImage> results = new ConcurrentHashMap<>();
-    private final BlockingQueue<ReturnRequest> returned = new ArrayBlockingQueue<>(1);
+    private final BlockingQueue<ReturnRequest> returnRequest = new ArrayBlockingQueue<>(1);
     private volatile Optional<BuildException> refusal = Optional.empty();
 
     /// @param session        id of the client's session; empty if it has none
@@ -70,7 +70,7 @@ final class BuildJob {
 
     /// Handles the client's final message.
     void onReturn(ReturnRequest last) {
-        boolean _ = returned.offer(last);
+        boolean _ = returnRequest.offer(last);
     }
 
     /// Waits for the client's final message.
@@ -78,7 +78,7 @@ final class BuildJob {
     /// @return empty if the client wanted no image
     /// @throws io.grpc.StatusRuntimeException the failure that the client has already received
     Optional<StoredImage> awaitResult() throws IOException, InterruptedException {
-        ReturnRequest last = returned.take();
+        ReturnRequest last = returnRequest.take();
         if (last.hasError()) {
             throw StatusProto.toStatusRuntimeException(last.getError());
         }

@@ -19,29 +19,29 @@ import java.util.UUID;
 
 /// A build's progress for its client. Any number of threads write, one reads.
 final class BuildProgress {
-    private static final int MOST_WAITING_BYTES = 1 << 20;
+    private static final int PENDING_BYTES_MAX = 1 << 20;
 
-    private StatusResponse.Builder waiting = StatusResponse.newBuilder();
-    private long waitingBytes;
-    private boolean isRead;
+    private StatusResponse.Builder pendingUpdates = StatusResponse.newBuilder();
+    private long pendingBytes;
+    private boolean hasReader;
     private boolean ended;
 
     /// Returns the news since the last call; waits if there are none.
     ///
     /// @return empty after the end
     synchronized Optional<StatusResponse> next() throws InterruptedException {
-        isRead = true;
-        while (waitingBytes == 0 && !ended) {
+        hasReader = true;
+        while (pendingBytes == 0 && !ended) {
             wait();
         }
-        if (waitingBytes == 0) {
+        if (pendingBytes == 0) {
             return Optional.empty();
         }
-        StatusResponse news = waiting.build();
-        waiting = StatusResponse.newBuilder();
-        waitingBytes = 0;
+        StatusResponse updates = pendingUpdates.build();
+        pendingUpdates = StatusResponse.newBuilder();
+        pendingBytes = 0;
         notifyAll();
-        return Optional.of(news);
+        return Optional.of(updates);
     }
 
     /// Call this when the build has ended or nobody reads any more.
@@ -51,9 +51,9 @@ final class BuildProgress {
     }
 
     /// Blocks the build's steps if the client reads slowly. While no client reads, keeps only the latest output.
-    private synchronized void publish(StatusResponse news) {
+    private synchronized void publish(StatusResponse update) {
         boolean interrupted = false;
-        while (isRead && !ended && waitingBytes > MOST_WAITING_BYTES && !interrupted) {
+        while (hasReader && !ended && pendingBytes > PENDING_BYTES_MAX && !interrupted) {
             try {
                 wait();
             } catch (InterruptedException _) {
@@ -61,12 +61,12 @@ final class BuildProgress {
                 Thread.currentThread().interrupt();
             }
         }
-        if (waitingBytes > MOST_WAITING_BYTES) {
-            waiting.clearLogs();
-            waitingBytes = 1;
+        if (pendingBytes > PENDING_BYTES_MAX) {
+            pendingUpdates.clearLogs();
+            pendingBytes = 1;
         }
-        waiting.mergeFrom(news);
-        waitingBytes += news.getSerializedSize();
+        pendingUpdates.mergeFrom(update);
+        pendingBytes += update.getSerializedSize();
         notifyAll();
     }
 
@@ -121,7 +121,7 @@ final class BuildProgress {
 
     /// A task that the client shows.
     final class Task implements AutoCloseable {
-        private final Timestamp begun = now();
+        private final Timestamp startedAt = now();
         private final Vertex vertex;
         private boolean ended;
 
@@ -129,7 +129,7 @@ final class BuildProgress {
             vertex = Vertex.newBuilder()
                     .setDigest(Digest.of(UUID.randomUUID().toString()).toString())
                     .setName(Printable.withoutLogins(name))
-                    .setStarted(begun)
+                    .setStarted(startedAt)
                     .build();
         }
 
@@ -151,7 +151,7 @@ final class BuildProgress {
                     .setCurrent(current)
                     .setTotal(total)
                     .setTimestamp(now())
-                    .setStarted(begun);
+                    .setStarted(startedAt);
             if (complete) {
                 status.setCompleted(now());
             }
@@ -197,10 +197,10 @@ final class BuildProgress {
     }
 
     /// Runs work and shows it as a task.
-    <T> T runAsTask(String name, TaskAction<T> work) throws IOException, InterruptedException {
+    <T> T runAsTask(String name, TaskAction<T> action) throws IOException, InterruptedException {
         try (Task task = begin(name)) {
             try {
-                T result = work.run(task);
+                T result = action.run(task);
                 task.complete(false);
                 return result;
             } catch (IOException failed) {

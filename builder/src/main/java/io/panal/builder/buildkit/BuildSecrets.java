@@ -22,13 +22,13 @@ import java.util.Optional;
 /// The secrets and ssh agents that a client provides for one build. Closing this removes its sockets.
 final class BuildSecrets implements Build.SecretProvider, Closeable {
     private static final Logger LOG = System.getLogger(BuildSecrets.class.getName());
-    private static final int PIECE_BYTES = 1 << 14;
-    private static final int USERS_MAX = 64;
+    private static final int CHUNK_BYTES = 1 << 14;
+    private static final int AGENT_CONNECTIONS_MAX = 64;
 
     private final BuildSession session;
     private final Path directory;
     private final Map<String, AgentSocket> agents = new HashMap<>();
-    private final Budget users = new Budget(USERS_MAX);
+    private final Budget connectionBudget = new Budget(AGENT_CONNECTIONS_MAX);
 
     private record AgentSocket(Path path, Acceptor socket) {}
 
@@ -58,18 +58,18 @@ final class BuildSecrets implements Build.SecretProvider, Closeable {
                 socket.close();
                 throw failed;
             }
-            known = new AgentSocket(path, Acceptor.start(socket, users, (user, _) -> relay(id, user)));
+            known = new AgentSocket(path, Acceptor.start(socket, connectionBudget, (user, _) -> relay(id, user)));
             agents.put(id, known);
         }
         return Optional.of(known.path());
     }
 
-    private void relay(String id, SocketChannel user) {
+    private void relay(String id, SocketChannel connection) {
         BlockingStream<BytesMessage, BytesMessage> agent = session.openAgent(id);
-        Thread responses = Thread.ofVirtual().name("ssh-agent-answers").start(() -> relayResponses(agent, user));
-        try (user) {
-            ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
-            while (user.read(piece) >= 0) {
+        Thread responses = Thread.ofVirtual().name("ssh-agent-answers").start(() -> relayResponses(agent, connection));
+        try (connection) {
+            ByteBuffer piece = ByteBuffer.allocate(CHUNK_BYTES);
+            while (connection.read(piece) >= 0) {
                 agent.write(BytesMessage.newBuilder()
                         .setData(ByteString.copyFrom(piece.flip()))
                         .build());
@@ -84,12 +84,12 @@ final class BuildSecrets implements Build.SecretProvider, Closeable {
         }
     }
 
-    private static void relayResponses(BlockingStream<BytesMessage, BytesMessage> agent, SocketChannel user) {
-        try (user) {
+    private static void relayResponses(BlockingStream<BytesMessage, BytesMessage> agent, SocketChannel connection) {
+        try (connection) {
             for (Optional<BytesMessage> next = agent.read(); next.isPresent(); next = agent.read()) {
                 ByteBuffer bytes = next.get().getData().asReadOnlyByteBuffer();
                 while (bytes.hasRemaining()) {
-                    int _ = user.write(bytes);
+                    int _ = connection.write(bytes);
                 }
             }
         } catch (IOException | InterruptedException over) {

@@ -61,11 +61,11 @@ final class BuildSession {
         Metadata metadata = new Metadata();
         headers.forEach((name, values) -> {
             var key = Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
-            boolean plain = values.stream().allMatch(value -> value.chars().allMatch(each -> each < 0x80));
+            boolean isAscii = values.stream().allMatch(value -> value.chars().allMatch(character -> character < 0x80));
             for (String value : values) {
-                metadata.put(key, plain ? value : URLEncoder.encode(value, StandardCharsets.UTF_8));
+                metadata.put(key, isAscii ? value : URLEncoder.encode(value, StandardCharsets.UTF_8));
             }
-            if (!plain) {
+            if (!isAscii) {
                 metadata.put(Metadata.Key.of(name + "-encoded", Metadata.ASCII_STRING_MARSHALLER), "1");
             }
         });
@@ -151,7 +151,7 @@ final class BuildSession {
     /// Sends a file to the client.
     void send(int output, ContentWriter file) throws IOException, InterruptedException {
         try (var call = new BlockingStream<>(withHeaders(exporterHeaders(output)), FileSendGrpc.getDiffCopyMethod())) {
-            try (OutputStream out = new BufferedOutputStream(new ClientFileOutput(call), ClientFileOutput.PIECE_BYTES)) {
+            try (OutputStream out = new BufferedOutputStream(new ClientFileOutput(call), ClientFileOutput.CHUNK_BYTES)) {
                 file.writeTo(out);
             }
             call.finish();

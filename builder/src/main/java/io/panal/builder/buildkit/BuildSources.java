@@ -18,19 +18,19 @@ import java.util.TreeMap;
 
 /// Fetches a build's input from its client: Dockerfile, `.dockerignore` and contexts.
 final class BuildSources {
-    private static final String IGNORED = ".dockerignore";
+    private static final String DOCKERIGNORE = ".dockerignore";
     /// URL that stands for the client's input, as in `docker build -`. Source: buildx's `build/opt.go`.
-    private static final String UPLOADED = "http://buildkit-session";
+    private static final String UPLOAD_URL_PREFIX = "http://buildkit-session";
 
-    private static final String LOCAL = "local:";
-    private static final String IMAGE = "docker-image://";
-    private static final String RESULT = "input:";
+    private static final String LOCAL_PREFIX = "local:";
+    private static final String IMAGE_PREFIX = "docker-image://";
+    private static final String INPUT_PREFIX = "input:";
 
     private final Sessions sessions;
     private final BuildProgress progress;
     private final Path directory;
     private final FrontendOptions options;
-    private final Build.SecretProvider lent;
+    private final Build.SecretProvider secrets;
 
     /// Finds a session by its id.
     interface Sessions {
@@ -40,12 +40,12 @@ final class BuildSources {
     /// @param sessions  finds sessions; an empty id means the build's own
     /// @param directory the directory for archives
     BuildSources(
-            Sessions sessions, BuildProgress progress, Path directory, FrontendOptions options, Build.SecretProvider lent) {
+            Sessions sessions, BuildProgress progress, Path directory, FrontendOptions options, Build.SecretProvider secrets) {
         this.sessions = sessions;
         this.progress = progress;
         this.directory = directory;
         this.options = options;
-        this.lent = lent;
+        this.secrets = secrets;
     }
 
     /// Fetches the Dockerfile and the context.
@@ -97,21 +97,21 @@ final class BuildSources {
     }
 
     private void fetchRemoteContext(String address, Path archive) throws IOException, InterruptedException {
-        if (!address.startsWith(UPLOADED)) {
+        if (!address.startsWith(UPLOAD_URL_PREFIX)) {
             boolean keepsHistory = Booleans.isTrue(options.text("build-arg:BUILDKIT_CONTEXT_KEEP_GIT_DIR"));
-            RemoteContexts.fetch(new RemoteContexts.Request(address, options.dockerfileName(), keepsHistory), lent, archive);
+            RemoteContexts.fetch(new RemoteContexts.Request(address, options.dockerfileName(), keepsHistory), secrets, archive);
             return;
         }
         Path sent = directory.resolve("uploaded");
         try (OutputStream out = Files.newOutputStream(sent)) {
-            sessions.find("").fetchUpload(address.substring(UPLOADED.length()), out);
+            sessions.find("").fetchUpload(address.substring(UPLOAD_URL_PREFIX.length()), out);
         }
         RemoteContexts.convert(sent, options.dockerfileName(), archive);
         Files.delete(sent);
     }
 
     private SmallFiles fetchDockerfile() throws IOException, InterruptedException {
-        List<String> requested = List.of(options.dockerfileName(), options.dockerfileName() + IGNORED);
+        List<String> requested = List.of(options.dockerfileName(), options.dockerfileName() + DOCKERIGNORE);
         return progress.runAsTask(
                 "[internal] load build definition from " + options.dockerfileName(),
                 task -> fetchSmallFiles(
@@ -120,48 +120,48 @@ final class BuildSources {
                         "transferring dockerfile:"));
     }
 
-    private SmallFiles fetchSmallFiles(BuildSession.FileSelection requested, BuildProgress.Task task, String what)
+    private SmallFiles fetchSmallFiles(BuildSession.FileSelection requested, BuildProgress.Task task, String label)
             throws IOException, InterruptedException {
         Path archive = directory.resolve("small.tar");
         try {
-            copy(requested, archive, task, what);
+            copy(requested, archive, task, label);
             return SmallFiles.of(archive);
         } finally {
             Files.deleteIfExists(archive);
         }
     }
 
-    private void copy(BuildSession.FileSelection requested, Path archive, BuildProgress.Task task, String what)
+    private void copy(BuildSession.FileSelection requested, Path archive, BuildProgress.Task task, String label)
             throws IOException, InterruptedException {
-        TransferProgress transferred = new TransferProgress(task, what);
+        TransferProgress transferred = new TransferProgress(task, label);
         sessionForDirectory(requested.directory()).fetchFiles(requested, archive, transferred::onProgress);
         transferred.complete();
     }
 
     /// Reports the transferred bytes, at most ten times a second.
     private static final class TransferProgress {
-        private static final long PAUSE_NANOS = 100_000_000;
+        private static final long REPORT_INTERVAL_NANOS = 100_000_000;
 
         private final BuildProgress.Task task;
-        private final String what;
-        private long toldAt = System.nanoTime();
+        private final String label;
+        private long lastReportNanos = System.nanoTime();
         private long bytes;
 
-        TransferProgress(BuildProgress.Task task, String what) {
+        TransferProgress(BuildProgress.Task task, String label) {
             this.task = task;
-            this.what = what;
+            this.label = label;
         }
 
         void onProgress(long current) {
             bytes = current;
-            if (System.nanoTime() - toldAt > PAUSE_NANOS) {
-                toldAt = System.nanoTime();
-                task.reportProgress(what, current, 0, false);
+            if (System.nanoTime() - lastReportNanos > REPORT_INTERVAL_NANOS) {
+                lastReportNanos = System.nanoTime();
+                task.reportProgress(label, current, 0, false);
             }
         }
 
         void complete() {
-            task.reportProgress(what, bytes, 0, true);
+            task.reportProgress(label, bytes, 0, true);
         }
     }
 
@@ -169,16 +169,16 @@ final class BuildSources {
     ///
     /// @param definition files beside the Dockerfile, which may include its own `.dockerignore`
     private List<String> fetchIgnorePatterns(String name, SmallFiles definition) throws IOException, InterruptedException {
-        Optional<String> special = definition.text(options.dockerfileName() + IGNORED);
+        Optional<String> special = definition.text(options.dockerfileName() + DOCKERIGNORE);
         return special.isPresent() ? IgnoreFile.patterns(special.get()) : fetchIgnorePatterns(name);
     }
 
     private List<String> fetchIgnorePatterns(String name) throws IOException, InterruptedException {
         SmallFiles ignoreFile = progress.runAsTask(
-                "[internal] load " + IGNORED,
+                "[internal] load " + DOCKERIGNORE,
                 task -> fetchSmallFiles(
-                        new BuildSession.FileSelection(name, List.of(IGNORED), List.of()), task, "transferring context:"));
-        return ignoreFile.text(IGNORED).map(IgnoreFile::patterns).orElse(List.of());
+                        new BuildSession.FileSelection(name, List.of(DOCKERIGNORE), List.of()), task, "transferring context:"));
+        return ignoreFile.text(DOCKERIGNORE).map(IgnoreFile::patterns).orElse(List.of());
     }
 
     /// `--build-context`.
@@ -189,15 +189,15 @@ final class BuildSources {
         for (Map.Entry<String, String> named : options.group("context:").entrySet()) {
             String from = named.getValue();
             String name = named.getKey();
-            if (from.startsWith(IMAGE)) {
-                contexts.put(name, new Build.Context.Image(from.substring(IMAGE.length())));
-            } else if (from.startsWith(RESULT)) {
+            if (from.startsWith(IMAGE_PREFIX)) {
+                contexts.put(name, new Build.Context.Image(from.substring(IMAGE_PREFIX.length())));
+            } else if (from.startsWith(INPUT_PREFIX)) {
                 Definition input =
-                        inputs.getOrDefault(from.substring(RESULT.length()), Definition.getDefaultInstance());
+                        inputs.getOrDefault(from.substring(INPUT_PREFIX.length()), Definition.getDefaultInstance());
                 contexts.put(name, new Build.Context.Image(LlbDefinitions.image(input)));
-            } else if (from.startsWith(LOCAL)) {
+            } else if (from.startsWith(LOCAL_PREFIX)) {
                 Path archive = directory.resolve("named-%d.tar".formatted(contexts.size()));
-                String local = from.substring(LOCAL.length());
+                String local = from.substring(LOCAL_PREFIX.length());
                 BuildSession.FileSelection requested = new BuildSession.FileSelection(local, List.of(), fetchIgnorePatterns(local));
                 boolean _ = progress.runAsTask("[context %s] load from client".formatted(name), task -> {
                     copy(requested, archive, task, "transferring %s:".formatted(name));
@@ -207,7 +207,7 @@ final class BuildSources {
             } else if (RemoteContexts.isRemote(from)) {
                 Path archive = directory.resolve("named-%d.tar".formatted(contexts.size()));
                 boolean _ = progress.runAsTask("[context %s] load remote build context".formatted(name), _ -> {
-                    RemoteContexts.fetch(new RemoteContexts.Request(from, "context", false), lent, archive);
+                    RemoteContexts.fetch(new RemoteContexts.Request(from, "context", false), secrets, archive);
                     return true;
                 });
                 contexts.put(name, new Build.Context.Files(archive));

@@ -13,12 +13,12 @@ import java.util.regex.Pattern;
 
 /// Shows the steps of a Dockerfile to the client, each as its own vertex.
 final class BuildSteps implements Build.ProgressListener {
-    private static final Pattern STAGE = Pattern.compile("(?im)^[ \\t]*FROM[ \\t]");
+    private static final Pattern FROM_LINE = Pattern.compile("(?im)^[ \\t]*FROM[ \\t]");
 
     private final BuildProgress progress;
     private final Source dockerfile;
     private final String platform;
-    private final Set<VisibleStep> open = ConcurrentHashMap.newKeySet();
+    private final Set<VisibleStep> runningSteps = ConcurrentHashMap.newKeySet();
     /// Only the first failure is shown: others follow from it.
     private final AtomicBoolean failed = new AtomicBoolean();
 
@@ -45,7 +45,7 @@ final class BuildSteps implements Build.ProgressListener {
     /// Adds the failed lines of the Dockerfile to a failure.
     RuntimeException failWithLocation(IOException failure) {
         String message = String.valueOf(failure.getMessage());
-        List.copyOf(open).forEach(step -> step.onFailed(message));
+        List.copyOf(runningSteps).forEach(step -> step.onFailed(message));
         return failure instanceof BuildException wrong && wrong.firstLine() > 0
                 ? Failures.statusAt(
                         new Failures.SourceRange(dockerfile.name(), dockerfile.text(), wrong.firstLine(), wrong.lastLine()),
@@ -56,7 +56,7 @@ final class BuildSteps implements Build.ProgressListener {
     /// Like BuildKit, omits the stage's name if there is only one stage without a name.
     private String formatTitle(Build.Heading heading) {
         boolean isOnly = heading.stage().equals("stage-0")
-                && STAGE.matcher(dockerfile.text()).results().count() == 1;
+                && FROM_LINE.matcher(dockerfile.text()).results().count() == 1;
         String stage = isOnly ? "" : heading.stage() + " ";
         return "[%s%d/%d] %s"
                 .formatted(
@@ -94,7 +94,7 @@ final class BuildSteps implements Build.ProgressListener {
 
         VisibleStep(Build.Heading heading) {
             this.task = progress.begin(formatTitle(heading));
-            open.add(this);
+            runningSteps.add(this);
         }
 
         @Override
@@ -109,13 +109,13 @@ final class BuildSteps implements Build.ProgressListener {
 
         @Override
         public void onCompleted(boolean cached) {
-            open.remove(this);
+            runningSteps.remove(this);
             task.complete(cached);
         }
 
         @Override
         public void onFailed(String message) {
-            if (open.remove(this)) {
+            if (runningSteps.remove(this)) {
                 task.fail(failed.compareAndSet(false, true) ? message : "context canceled");
             }
         }

@@ -26,7 +26,7 @@ public final class Buildkit implements Closeable {
 
     private final AwaitedObjects<BuildSession> sessions = new AwaitedObjects<>("session");
     private final ContextStore contexts;
-    private final LegacyBuildEndpoint older;
+    private final LegacyBuildEndpoint legacyBuilds;
     private final StepCache cache;
     private final List<BindableService> services;
     private Optional<GrpcTransport> transport = Optional.empty();
@@ -38,13 +38,13 @@ public final class Buildkit implements Closeable {
     /// @param directory the directory for build contexts; contains nothing else
     public record EngineInfo(String id, String version, Path directory) {}
 
-    public Buildkit(Containers containers, LocalImages images, Builds builds, EngineInfo name) {
+    public Buildkit(Containers containers, LocalImages images, Builds builds, EngineInfo engine) {
         AwaitedObjects<BuildJob> jobs = new AwaitedObjects<>("build");
-        Worker worker = new Worker(name.id(), name.version(), builds);
-        contexts = new ContextStore(name.directory());
+        Worker worker = new Worker(engine.id(), engine.version(), builds);
+        contexts = new ContextStore(engine.directory());
         Frontend frontend = new Frontend(new Frontend.Parts(containers, images, builds, sessions, contexts));
         Exports exports = new Exports(containers, images, builds);
-        older = new LegacyBuildEndpoint(sessions, frontend, exports);
+        legacyBuilds = new LegacyBuildEndpoint(sessions, frontend, exports);
         cache = new StepCache(images.store(), builds, contexts);
         services = List.of(
                 new ControlService(
@@ -63,7 +63,7 @@ public final class Buildkit implements Closeable {
     ///
     /// @param body the request's body, in a file
     public void build(Call call, Path body) throws IOException {
-        older.build(call, body);
+        legacyBuilds.build(call, body);
     }
 
     public StepCache cache() {
@@ -72,7 +72,7 @@ public final class Buildkit implements Closeable {
 
     /// `POST /build/cancel`.
     public void cancel(Call call) throws IOException {
-        older.cancel(call);
+        legacyBuilds.cancel(call);
     }
 
     /// `POST /grpc`: the client sends requests.
@@ -105,11 +105,11 @@ public final class Buildkit implements Closeable {
         }
     }
 
-    private void runSession(CallHeaders who, Duplex client) throws IOException {
+    private void runSession(CallHeaders headers, Duplex client) throws IOException {
         try {
-            transport().runReverseChannel(client, channel -> sessions.add(who.session(), new BuildSession(channel, who.key())));
+            transport().runReverseChannel(client, channel -> sessions.add(headers.session(), new BuildSession(channel, headers.key())));
         } finally {
-            sessions.remove(who.session());
+            sessions.remove(headers.session());
         }
     }
 

@@ -22,10 +22,10 @@ public interface Builds {
     /// Returns what runs the commands of a build.
     ///
     /// @param network the network, as in `docker build --network`
-    /// @param hasHost whether a command may use this host's network; always true with the network `host`
-    /// @param wishes  options for the containers, by the names of the parameters of `POST /build`
+    /// @param allowsHostNetwork whether a command may use this host's network; always true with the network `host`
+    /// @param containerOptions  options for the containers, by the names of the parameters of `POST /build`
     /// @throws IOException for an option that builds do not support
-    Build.CommandRunner commandRunner(String network, boolean hasHost, Map<String, String> wishes) throws IOException;
+    Build.CommandRunner commandRunner(String network, boolean allowsHostNetwork, Map<String, String> containerOptions) throws IOException;
 
     /// Finds a stored image by its name or id.
     Optional<StoredImage> find(String name) throws IOException;

@@ -23,13 +23,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 /// HTTP/2's flow control limits what waits here: its sender stops until the receiver has read.
 final class ChannelPump extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = System.getLogger(ChannelPump.class.getName());
-    private static final int PIECE_BYTES = 1 << 16;
+    private static final int CHUNK_BYTES = 1 << 16;
     /// Waiting for each write to complete would cost more than the write.
-    private static final int MOST_UNSEEN_BYTES = 1 << 20;
+    private static final int UNCONFIRMED_BYTES_MAX = 1 << 20;
 
     private final BlockingQueue<Channel> connected = new ArrayBlockingQueue<>(1);
     /// An empty element marks the end.
-    private final BlockingQueue<Optional<ByteBuf>> leaving = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Optional<ByteBuf>> outbound = new LinkedBlockingQueue<>();
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
@@ -38,12 +38,12 @@ final class ChannelPump extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        leaving.add(Optional.of((ByteBuf) message));
+        outbound.add(Optional.of((ByteBuf) message));
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        leaving.add(Optional.empty());
+        outbound.add(Optional.empty());
     }
 
     /// Returns when one side has ended; both are closed then.
@@ -63,8 +63,8 @@ final class ChannelPump extends ChannelInboundHandlerAdapter {
     }
 
     private void copyToClient(OutputStream client) throws IOException, InterruptedException {
-        byte[] piece = new byte[PIECE_BYTES];
-        for (Optional<ByteBuf> next = leaving.take(); next.isPresent(); next = leaving.take()) {
+        byte[] piece = new byte[CHUNK_BYTES];
+        for (Optional<ByteBuf> next = outbound.take(); next.isPresent(); next = outbound.take()) {
             ByteBuf bytes = next.get();
             try {
                 while (bytes.isReadable()) {
@@ -75,30 +75,30 @@ final class ChannelPump extends ChannelInboundHandlerAdapter {
             } finally {
                 bytes.release();
             }
-            if (leaving.isEmpty()) {
+            if (outbound.isEmpty()) {
                 client.flush();
             }
         }
     }
 
-    private static void copyFromClient(Duplex client, Channel inside) {
-        byte[] piece = new byte[PIECE_BYTES];
-        int unseen = 0;
+    private static void copyFromClient(Duplex client, Channel channel) {
+        byte[] piece = new byte[CHUNK_BYTES];
+        int unconfirmedBytes = 0;
         try {
             for (int count = client.input().read(piece);
                     count >= 0;
                     count = client.input().read(piece)) {
-                ChannelFuture written = inside.writeAndFlush(Unpooled.copiedBuffer(piece, 0, count));
-                unseen += count;
-                if (unseen > MOST_UNSEEN_BYTES) {
+                ChannelFuture written = channel.writeAndFlush(Unpooled.copiedBuffer(piece, 0, count));
+                unconfirmedBytes += count;
+                if (unconfirmedBytes > UNCONFIRMED_BYTES_MAX) {
                     var _ = written.sync();
-                    unseen = 0;
+                    unconfirmedBytes = 0;
                 }
             }
         } catch (IOException | InterruptedException gone) {
             LOG.log(Level.DEBUG, () -> "a client's connection ended reason=" + gone.getMessage());
         } finally {
-            var _ = inside.close();
+            var _ = channel.close();
         }
     }
 }

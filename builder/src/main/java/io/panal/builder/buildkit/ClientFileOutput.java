@@ -8,7 +8,7 @@ import java.io.IOException;
 
 /// Sends a file's bytes to the client in pieces.
 final class ClientFileOutput extends BlockOutput {
-    static final int PIECE_BYTES = 1 << 16;
+    static final int CHUNK_BYTES = 1 << 16;
 
     private final BlockingStream<BytesMessage, BytesMessage> client;
 
@@ -19,9 +19,9 @@ final class ClientFileOutput extends BlockOutput {
     @Override
     public void write(byte[] bytes, int start, int length) throws IOException {
         try {
-            for (int done = 0; done < length; done += PIECE_BYTES) {
+            for (int done = 0; done < length; done += CHUNK_BYTES) {
                 client.write(BytesMessage.newBuilder()
-                        .setData(ByteString.copyFrom(bytes, start + done, Math.min(length - done, PIECE_BYTES)))
+                        .setData(ByteString.copyFrom(bytes, start + done, Math.min(length - done, CHUNK_BYTES)))
                         .build());
             }
         } catch (InterruptedException _) {

@@ -18,7 +18,7 @@ import java.util.Optional;
 /// Both lists are sorted by path, so neither is held in memory.
 final class ContextChanges implements Closeable {
     private final Optional<PreviousContext> previous;
-    private final Optional<DataOutputStream> list;
+    private final Optional<DataOutputStream> newFileList;
 
     private static final class PreviousContext implements Closeable {
         private final DataInputStream list;
@@ -61,7 +61,7 @@ final class ContextChanges implements Closeable {
 
     private ContextChanges(Optional<PreviousContext> previous, Optional<DataOutputStream> list) {
         this.previous = previous;
-        this.list = list;
+        this.newFileList = list;
     }
 
     /// For a directory that has no former context and is not kept.
@@ -103,18 +103,18 @@ final class ContextChanges implements Closeable {
 
     /// Records where the new archive has a file's entry, for the next build.
     void record(Stat file, long start, long end) throws IOException {
-        if (list.isPresent()) {
-            file.writeDelimitedTo(list.get());
-            list.get().writeLong(start);
-            list.get().writeLong(end);
+        if (newFileList.isPresent()) {
+            file.writeDelimitedTo(newFileList.get());
+            newFileList.get().writeLong(start);
+            newFileList.get().writeLong(end);
         }
     }
 
     @Override
     public void close() throws IOException {
         try {
-            if (list.isPresent()) {
-                list.get().close();
+            if (newFileList.isPresent()) {
+                newFileList.get().close();
             }
         } finally {
             if (previous.isPresent()) {

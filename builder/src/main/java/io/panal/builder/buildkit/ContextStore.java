@@ -20,10 +20,10 @@ final class ContextStore {
     private static final System.Logger LOG = System.getLogger(ContextStore.class.getName());
     private static final int CONTEXTS_MAX = 8;
     /// Contexts are kept only if at least this much of the disk is free.
-    private static final int FREE_PERCENT = 15;
+    private static final int FREE_PERCENT_MIN = 15;
 
     private final Path directory;
-    private final LinkedHashMap<String, Context> latest = new LinkedHashMap<>();
+    private final LinkedHashMap<String, Context> latestByKey = new LinkedHashMap<>();
 
     /// Deletes the contexts of an earlier daemon.
     ///
@@ -40,13 +40,13 @@ final class ContextStore {
     /// The files of a context; deleted after every user has closed it and a newer one has replaced it.
     final class Context implements Closeable {
         private final Path archive;
-        private final Path list;
-        private int users = 1;
+        private final Path fileList;
+        private int referenceCount = 1;
         private boolean isLatest;
 
         private Context(String name) {
             archive = directory.resolve(name + ".tar");
-            list = directory.resolve(name + ".list");
+            fileList = directory.resolve(name + ".list");
         }
 
         Path archive() {
@@ -54,21 +54,21 @@ final class ContextStore {
         }
 
         Path fileList() {
-            return list;
+            return fileList;
         }
 
         @Override
         public void close() throws IOException {
             synchronized (ContextStore.this) {
-                users--;
+                referenceCount--;
                 deleteUnused();
             }
         }
 
         private void deleteUnused() throws IOException {
-            if (users == 0 && !isLatest) {
+            if (referenceCount == 0 && !isLatest) {
                 Files.deleteIfExists(archive);
-                Files.deleteIfExists(list);
+                Files.deleteIfExists(fileList);
             }
         }
 
@@ -86,31 +86,31 @@ final class ContextStore {
 
     /// Returns the former context of a directory; the caller closes it.
     synchronized Optional<Context> acquirePrevious(String key) {
-        Optional<Context> last = Optional.ofNullable(latest.get(key));
-        last.ifPresent(context -> context.users++);
+        Optional<Context> last = Optional.ofNullable(latestByKey.get(key));
+        last.ifPresent(context -> context.referenceCount++);
         return last;
     }
 
     /// Keeps a complete context in place of the former one.
     synchronized void cache(String key, Context context) throws IOException {
-        Context before = latest.remove(key);
+        Context before = latestByKey.remove(key);
         context.isLatest = true;
-        latest.put(key, context);
+        latestByKey.put(key, context);
         if (before != null) {
             before.evict();
         }
         FileStore disk = Files.getFileStore(directory);
-        boolean isFull = disk.getUsableSpace() < disk.getTotalSpace() / 100 * FREE_PERCENT;
-        while (latest.size() > (isFull ? 0 : CONTEXTS_MAX)) {
-            latest.pollFirstEntry().getValue().evict();
+        boolean isFull = disk.getUsableSpace() < disk.getTotalSpace() / 100 * FREE_PERCENT_MIN;
+        while (latestByKey.size() > (isFull ? 0 : CONTEXTS_MAX)) {
+            latestByKey.pollFirstEntry().getValue().evict();
         }
     }
 
     /// @return size of the deleted files in bytes
     synchronized long clear() throws IOException {
         long bytes = sizeBytes();
-        List<Context> all = new ArrayList<>(latest.values());
-        latest.clear();
+        List<Context> all = new ArrayList<>(latestByKey.values());
+        latestByKey.clear();
         for (Context context : all) {
             context.evict();
         }
@@ -124,7 +124,7 @@ final class ContextStore {
 
     synchronized long sizeBytes() throws IOException {
         long bytes = 0;
-        for (Context context : latest.values()) {
+        for (Context context : latestByKey.values()) {
             bytes += Files.size(context.archive());
         }
         return bytes;

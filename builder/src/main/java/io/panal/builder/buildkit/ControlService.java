@@ -43,7 +43,7 @@ final class ControlService extends ControlImplBase {
 
     /// Makes a client's session available until its connection ends.
     interface SessionOpener {
-        void runSession(CallHeaders who, Duplex client) throws IOException;
+        void runSession(CallHeaders headers, Duplex client) throws IOException;
     }
 
     /// What the builds need.
@@ -122,8 +122,8 @@ final class ControlService extends ControlImplBase {
 
     @Override
     public StreamObserver<BytesMessage> session(StreamObserver<BytesMessage> client) {
-        CallHeaders who = CallHeaders.current();
-        return Tunnel.open(client, connection -> sessionOpener.runSession(who, connection));
+        CallHeaders headers = CallHeaders.current();
+        return Tunnel.open(client, connection -> sessionOpener.runSession(headers, connection));
     }
 
     /// Old clients, which can name only one exporter, use other fields.
@@ -159,11 +159,11 @@ final class ControlService extends ControlImplBase {
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> client) {
-        BlockingCalls.serveStreaming(client, outlet -> {
+        BlockingCalls.serveStreaming(client, responses -> {
             BuildProgress progress = jobs.require(request.getRef()).progress();
             try {
-                for (var news = progress.next(); news.isPresent(); news = progress.next()) {
-                    outlet.send(news.get());
+                for (var updates = progress.next(); updates.isPresent(); updates = progress.next()) {
+                    responses.send(updates.get());
                 }
             } finally {
                 progress.end();

@@ -41,11 +41,11 @@ import tools.jackson.databind.node.ObjectNode;
 /// Exports a finished image: `docker build --tag`, `--push` and `--output`.
 final class Exports {
     /// Options that are read in this class, or that need no effect here. Compose adds `load`.
-    private static final Pattern KNOWN = Pattern.compile(
+    private static final Pattern KNOWN_OPTIONS = Pattern.compile(
             "name|push|context|dest|load|store|unpack|tar|platform-split|prefer-image-digest|dangling-name-prefix"
                     + "|name-canonical|oci-artifact|attestation-inline|buildinfo.*");
     /// Options, with their values, that change Docker's images. Source: BuildKit's `exporter/containerimage`.
-    private static final Pattern REFUSED = Pattern.compile(
+    private static final Pattern UNSUPPORTED_OPTIONS = Pattern.compile(
             "(?s)(push-by-digest|registry\\.insecure|rewrite-timestamp|prefer-nondist-layers)=(?!false$).*"
                     + "|tar=false");
 
@@ -75,10 +75,10 @@ final class Exports {
                 if (option.getKey().equals("source-date-epoch")) {
                     throw new BuildException(text + " is not supported: use --build-arg SOURCE_DATE_EPOCH");
                 }
-                if (isImage && REFUSED.matcher(option.toString()).matches()) {
+                if (isImage && UNSUPPORTED_OPTIONS.matcher(option.toString()).matches()) {
                     throw UnsupportedFeatures.requiresBuildkit(text);
                 }
-                if (!KNOWN.matcher(option.getKey()).matches()
+                if (!KNOWN_OPTIONS.matcher(option.getKey()).matches()
                         && !(isImage && OutputForms.isFormOption(option.getKey()))
                         && !option.getValue().equals("false")) {
                     progress.warn(text + " is ignored");
@@ -102,19 +102,19 @@ final class Exports {
     /// @return facts about the image for the client
     Map<String, String> run(BuildProgress progress, BuildSession session, StoredImage image, List<Exporter> exporters)
             throws IOException, InterruptedException {
-        Map<String, String> told = new TreeMap<>();
+        Map<String, String> metadata = new TreeMap<>();
         for (int i = 0; i < exporters.size(); i++) {
             Exporter exporter = exporters.get(i);
             if (Set.of("local", "tar").contains(exporter.getType())) {
                 boolean isLocal = exporter.getType().equals("local");
                 exportFiles(progress, session, outputDirectories(image, exporter), isLocal, i);
             } else {
-                told.putAll(exportImage(
+                metadata.putAll(exportImage(
                         progress, session, image, new ImageOutput(i, exporter, OutputForms.of(exporter.getAttrsMap()))));
-                told.put("image.name", exporter.getAttrsOrDefault("name", ""));
+                metadata.put("image.name", exporter.getAttrsOrDefault("name", ""));
             }
         }
-        return told;
+        return metadata;
     }
 
     /// An output that is an image.
@@ -124,7 +124,7 @@ final class Exports {
         /// An image for one platform gets an index only to carry annotations. In Docker it has one for its
         /// provenance.
         boolean needsIndex() {
-            return !isArchive(exporter) && form.annotations().stream().anyMatch(each -> each.place() != AnnotationTarget.MANIFEST);
+            return !isArchive(exporter) && form.annotations().stream().anyMatch(annotation -> annotation.place() != AnnotationTarget.MANIFEST);
         }
     }
 
@@ -135,20 +135,20 @@ final class Exports {
         if (isMulti && isArchive(output.exporter())) {
             throw UnsupportedFeatures.requiresBuildkit("an archive of an image for several platforms");
         }
-        if (!isMulti && output.form().equals(ImageForm.USUAL)) {
+        if (!isMulti && output.form().equals(ImageForm.DEFAULT)) {
             return publish(progress, session, built, output);
         }
         Map<Platform, StoredImage> members = new LinkedHashMap<>();
-        for (StoredImage each : isMulti ? images.store().platformImages(built) : List.of(built)) {
-            members.put(platform(each), each);
+        for (StoredImage member : isMulti ? images.store().platformImages(built) : List.of(built)) {
+            members.put(platform(member), member);
         }
         requirePlatforms(output.form(), members.keySet(), progress);
         String name = ImageStore.BUILD_RESULT + UUID.randomUUID();
-        StoredImage formed = progress.runAsTask(
+        StoredImage converted = progress.runAsTask(
                 "exporting layers",
                 _ -> output.form().store(images.store(), members, isMulti || output.needsIndex(), name));
         try {
-            return publish(progress, session, formed, output);
+            return publish(progress, session, converted, output);
         } finally {
             // A prune may have removed it.
             if (images.store().has(name)) {
@@ -183,12 +183,12 @@ final class Exports {
         Map<String, String> annotations = isArchive(exporter)
                 ? output.form().annotations(AnnotationTarget.MANIFEST_DESCRIPTOR, Optional.of(platform(image)))
                 : output.form().annotations(AnnotationTarget.INDEX_DESCRIPTOR, Optional.empty());
-        boolean isUsual = output.form().equals(ImageForm.USUAL);
+        boolean isDefaultForm = output.form().equals(ImageForm.DEFAULT);
         if (isArchive(exporter)) {
             var tagged = new ArchiveSave.TaggedImage(image, names);
             boolean _ = progress.runAsTask("exporting to %s image format".formatted(exporter.getType()), _ -> {
                 session.send(output.number(), out -> {
-                    if (isUsual) {
+                    if (isDefaultForm) {
                         ArchiveSave.save(images.store(), List.of(tagged), out);
                     } else {
                         ArchiveSave.saveWithStoredLayers(images.store(), tagged, annotations, out);
@@ -200,7 +200,7 @@ final class Exports {
             tagImage(progress, image, names);
             // Runs last, because clients that push by themselves expect the complete image in the store.
             if (Booleans.isTrue(exporter.getAttrsOrDefault("push", ""))) {
-                pushed = Optional.of(push(progress, session, new Push(image, names, isUsual)));
+                pushed = Optional.of(push(progress, session, new Push(image, names, isDefaultForm)));
             }
         }
         return responseMetadata(image, pushed, annotations);
@@ -242,13 +242,13 @@ final class Exports {
         Descriptor pushed = images.descriptor(push.image());
         for (Reference name : push.names()) {
             pushed = progress.runAsTask("pushing " + name, task -> {
-                Consumer<PullProgress> shown = line -> line.id()
+                Consumer<PullProgress> onProgress = line -> line.id()
                         .ifPresent(layer -> line.amount()
                                 .ifPresent(amount -> task.reportProgress(
                                         layer, amount.current(), amount.total(), amount.current() >= amount.total())));
                 return push.isDefaultForm()
-                        ? images.push(name, push.image(), session.credentials(name), shown)
-                        : images.pushUnchanged(name, push.image(), session.credentials(name), shown);
+                        ? images.push(name, push.image(), session.credentials(name), onProgress)
+                        : images.pushUnchanged(name, push.image(), session.credentials(name), onProgress);
             });
         }
         return pushed;
@@ -261,10 +261,10 @@ final class Exports {
         boolean isMulti = Frontend.isMultiPlatform(image);
         boolean isSplit = Booleans.isTrue(exporter.getAttrsOrDefault("platform-split", String.valueOf(isMulti)));
         List<OutputDirectory> parts = new ArrayList<>();
-        for (StoredImage each : isMulti ? images.store().platformImages(image) : List.of(image)) {
+        for (StoredImage member : isMulti ? images.store().platformImages(image) : List.of(image)) {
             // A base image may name any platform.
-            String platform = images.store().platform(each).toString().replaceAll("[^A-Za-z0-9.-]", "_");
-            parts.add(new OutputDirectory(isSplit ? platform : ".", each));
+            String platform = images.store().platform(member).toString().replaceAll("[^A-Za-z0-9.-]", "_");
+            parts.add(new OutputDirectory(isSplit ? platform : ".", member));
         }
         if (parts.size() > 1 && !isSplit) {
             throw UnsupportedFeatures.requiresBuildkit("platform-split=false with several platforms");

@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class Failures {
     private static final Logger LOG = System.getLogger(Failures.class.getName());
     /// Type of the detail whose lines the client prints. Source: BuildKit's `solver/errdefs`.
-    private static final String SOURCE = "github.com/moby/buildkit/errdefs.Source+json";
+    private static final String SOURCE_TYPE_URL = "github.com/moby/buildkit/errdefs.Source+json";
 
     private Failures() {}
 
@@ -49,7 +49,7 @@ final class Failures {
                 .setCode(Status.Code.UNKNOWN.value())
                 .setMessage(sanitize(message))
                 .addDetails(Any.newBuilder()
-                        .setTypeUrl(SOURCE)
+                        .setTypeUrl(SOURCE_TYPE_URL)
                         .setValue(ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(source))))
                 .build());
     }
@@ -60,9 +60,9 @@ final class Failures {
             case StatusRuntimeException known -> known;
             case InterruptedException _ -> cancellationStatus();
             case InterruptedIOException _ -> cancellationStatus();
-            case IOException told ->
+            case IOException ioFailure ->
                 Status.UNKNOWN
-                        .withDescription(sanitize(String.valueOf(told.getMessage())))
+                        .withDescription(sanitize(String.valueOf(ioFailure.getMessage())))
                         .asRuntimeException();
             default -> {
                 LOG.log(Level.ERROR, "BuildKit request failed", failure);
@@ -79,7 +79,7 @@ final class Failures {
     }
 
     /// Converts a failed call to the client.
-    static IOException toIoException(StatusRuntimeException refused) {
-        return new IOException(refused.getStatus().getDescription(), refused);
+    static IOException toIoException(StatusRuntimeException failure) {
+        return new IOException(failure.getStatus().getDescription(), failure);
     }
 }

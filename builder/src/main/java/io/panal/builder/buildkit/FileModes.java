@@ -11,8 +11,8 @@ final class FileModes {
     private static final int DEVICE = 1 << 26;
     private static final int PIPE = 1 << 25;
     private static final int SOCKET = 1 << 24;
-    private static final int SET_USER = 1 << 23;
-    private static final int SET_GROUP = 1 << 22;
+    private static final int SETUID = 1 << 23;
+    private static final int SETGID = 1 << 22;
     private static final int CHARACTER = 1 << 21;
     private static final int STICKY = 1 << 20;
 
@@ -46,8 +46,8 @@ final class FileModes {
     /// The lower twelve bits of a Unix mode.
     static int permissions(int mode) {
         return (mode & 0777)
-                | (isSet(mode, SET_USER) ? 04000 : 0)
-                | (isSet(mode, SET_GROUP) ? 02000 : 0)
+                | (isSet(mode, SETUID) ? 04000 : 0)
+                | (isSet(mode, SETGID) ? 02000 : 0)
                 | (isSet(mode, STICKY) ? 01000 : 0);
     }
 
@@ -64,8 +64,8 @@ final class FileModes {
         int mode = entry.mode();
         return kind
                 | (mode & 0777)
-                | ((mode & 04000) != 0 ? SET_USER : 0)
-                | ((mode & 02000) != 0 ? SET_GROUP : 0)
+                | ((mode & 04000) != 0 ? SETUID : 0)
+                | ((mode & 02000) != 0 ? SETGID : 0)
                 | ((mode & 01000) != 0 ? STICKY : 0);
     }
 }

@@ -21,7 +21,7 @@ import java.util.function.LongConsumer;
 /// sends those of several files mixed. Source: tonistiigi/fsutil, `receive.go` and `send.go`.
 final class FileReceiver {
     /// Enough requests to keep the client busy; with thousands it would wait for us to read.
-    private static final int MOST_ASKED = 128;
+    private static final int PENDING_REQUESTS_MAX = 128;
 
     private final BlockingStream<Packet, Packet> client;
     private final RandomAccessArchive archive;
@@ -34,13 +34,13 @@ final class FileReceiver {
     private static final class RequestedFile {
         private final int id;
         private final TarEntry entry;
-        private final long place;
+        private final long contentOffset;
         private long arrivedBytes;
 
-        RequestedFile(int id, TarEntry entry, long place) {
+        RequestedFile(int id, TarEntry entry, long contentOffset) {
             this.id = id;
             this.entry = entry;
-            this.place = place;
+            this.contentOffset = contentOffset;
         }
     }
 
@@ -104,12 +104,12 @@ final class FileReceiver {
 
     private void receiveContents() throws IOException, InterruptedException {
         Map<Integer, RequestedFile> open = new HashMap<>();
-        int asked = 0;
-        while (asked < requested.size() || !open.isEmpty()) {
+        int requestCount = 0;
+        while (requestCount < requested.size() || !open.isEmpty()) {
             // Requests that go together cost both sides one wake-up.
-            boolean hasRoom = open.size() <= MOST_ASKED / 2;
-            while (hasRoom && asked < requested.size() && open.size() < MOST_ASKED) {
-                RequestedFile file = requested.get(asked++);
+            boolean hasRoom = open.size() <= PENDING_REQUESTS_MAX / 2;
+            while (hasRoom && requestCount < requested.size() && open.size() < PENDING_REQUESTS_MAX) {
+                RequestedFile file = requested.get(requestCount++);
                 open.put(file.id, file);
                 client.write(Packet.newBuilder()
                         .setType(PacketType.PACKET_REQ)
@@ -134,7 +134,7 @@ final class FileReceiver {
     private void appendChunk(RequestedFile file, ByteString bytes) throws IOException {
         long room = file.entry.sizeBytes() - file.arrivedBytes;
         int count = (int) Math.min(room, bytes.size());
-        archive.write(bytes.substring(0, count).asReadOnlyByteBuffer(), file.place + file.arrivedBytes);
+        archive.write(bytes.substring(0, count).asReadOnlyByteBuffer(), file.contentOffset + file.arrivedBytes);
         file.arrivedBytes += count;
     }
 

@@ -23,7 +23,7 @@ import java.util.Optional;
 
 /// Sends the files of an archive to the client, which writes them to a directory on its host; see [FileReceiver].
 final class FileSender {
-    private static final int PIECE_BYTES = 32 << 10;
+    private static final int CHUNK_BYTES = 32 << 10;
 
     private final BlockingStream<Packet, Packet> client;
     private final List<IndexedEntry> files = new ArrayList<>();
@@ -112,7 +112,7 @@ final class FileSender {
         long left = file.entry().sizeBytes();
         long at = file.contentOffset();
         while (left > 0) {
-            ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, left));
+            ByteBuffer piece = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, left));
             int count = from.read(piece, at);
             if (count < 0) {
                 throw new IOException("the files to be sent are gone");

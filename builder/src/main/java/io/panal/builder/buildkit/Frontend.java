@@ -22,11 +22,11 @@ import java.util.regex.Pattern;
 
 /// Builds a Dockerfile with the files and secrets of the client's session.
 final class Frontend {
-    private static final Pattern SYNTAX = Pattern.compile("(?i)\\A(?:#[^\\n]*\\n)*?#\\s*syntax\\s*=\\s*(\\S+)");
+    private static final Pattern SYNTAX_DIRECTIVE = Pattern.compile("(?i)\\A(?:#[^\\n]*\\n)*?#\\s*syntax\\s*=\\s*(\\S+)");
     /// The image of the Dockerfile's own syntax, in any registry.
-    private static final Pattern DOCKERFILE = Pattern.compile("(.*/)?docker/dockerfile(-upstream)?([:@].*)?");
+    private static final Pattern STANDARD_FRONTEND = Pattern.compile("(.*/)?docker/dockerfile(-upstream)?([:@].*)?");
 
-    private static final String JOINED = ImageStore.BUILD_RESULT + "platforms-";
+    private static final String MULTI_PLATFORM_PREFIX = ImageStore.BUILD_RESULT + "platforms-";
 
     private final Containers containers;
     private final LocalImages images;
@@ -64,23 +64,23 @@ final class Frontend {
     }
 
     /// @throws RuntimeException a gRPC status that shows the failed lines of the Dockerfile
-    StoredImage build(BuildJob job, Request order) throws IOException, InterruptedException {
-        FrontendOptions options = FrontendOptions.of(order.attributes());
-        requireDockerfileFrontend(order.frontend(), options);
+    StoredImage build(BuildJob job, Request request) throws IOException, InterruptedException {
+        FrontendOptions options = FrontendOptions.of(request.attributes());
+        requireDockerfileFrontend(request.frontend(), options);
         options.warnings().forEach(job.progress()::warn);
         BuildSession session = job.session(sessions);
         try (Builds.TemporaryDirectory temporary = builds.temporaryDirectory();
                 ContextStore.Context context = contexts.begin();
-                BuildSecrets lent = new BuildSecrets(session, temporary.directory())) {
+                BuildSecrets secrets = new BuildSecrets(session, temporary.directory())) {
             BuildSources sources = new BuildSources(
                     id -> id.isEmpty() ? session : sessions.require(id),
                     job.progress(),
                     temporary.directory(),
                     options,
-                    lent);
-            BuildSteps.Source dockerfile = sources.fetch(order.body(), context, contexts);
+                    secrets);
+            BuildSteps.Source dockerfile = sources.fetch(request.body(), context, contexts);
             validateSyntaxDirective(dockerfile.text());
-            var surroundings = new Build.Environment(
+            var environment = new Build.Environment(
                     containers,
                     new BaseImages(
                             images,
@@ -90,22 +90,22 @@ final class Frontend {
                     withBuildkitMessages(
                             builds.commandRunner(options.text("force-network-mode"), job.hasHostNetwork(), options.containerOptions())),
                     temporary.directory());
-            Map<String, Build.Context> named = sources.fetchNamedContexts(order.inputs());
+            Map<String, Build.Context> named = sources.fetchNamedContexts(request.inputs());
             List<StoredImage> built = new ArrayList<>();
             for (String platform : options.platforms()) {
-                Build build = new Build(dockerfile.text(), context.archive(), named, options.toBuildOptions(platform), lent);
-                String shown = options.isMultiPlatform() ? platform : "";
-                built.add(run(build, surroundings, new BuildSteps(job.progress(), dockerfile, shown)));
+                Build build = new Build(dockerfile.text(), context.archive(), named, options.toBuildOptions(platform), secrets);
+                String platformLabel = options.isMultiPlatform() ? platform : "";
+                built.add(run(build, environment, new BuildSteps(job.progress(), dockerfile, platformLabel)));
             }
             return options.isMultiPlatform()
-                    ? job.progress().runAsTask("joining platforms", _ -> images.createMultiPlatformImage(built, JOINED + UUID.randomUUID()))
+                    ? job.progress().runAsTask("joining platforms", _ -> images.createMultiPlatformImage(built, MULTI_PLATFORM_PREFIX + UUID.randomUUID()))
                     : built.getFirst();
         }
     }
 
     /// Whether a build's result has an image for each of its platforms.
     static boolean isMultiPlatform(StoredImage result) {
-        return result.names().stream().anyMatch(name -> name.startsWith(JOINED));
+        return result.names().stream().anyMatch(name -> name.startsWith(MULTI_PLATFORM_PREFIX));
     }
 
     private static StoredImage run(Build build, Build.Environment surroundings, BuildSteps steps)
@@ -120,7 +120,7 @@ final class Frontend {
     private static void requireDockerfileFrontend(String frontend, FrontendOptions options) throws BuildException {
         boolean known = frontend.equals("dockerfile.v0")
                 || (frontend.equals("gateway.v0")
-                        && DOCKERFILE.matcher(options.text("source")).matches());
+                        && STANDARD_FRONTEND.matcher(options.text("source")).matches());
         if (!known) {
             throw UnsupportedFeatures.requiresBuildkit("the frontend %s %s"
                     .formatted(frontend, options.text("source"))
@@ -130,14 +130,14 @@ final class Frontend {
     }
 
     private static void validateSyntaxDirective(String dockerfile) throws BuildException {
-        Matcher syntax = SYNTAX.matcher(dockerfile);
+        Matcher syntax = SYNTAX_DIRECTIVE.matcher(dockerfile);
         if (syntax.find()) {
             requireStandardFrontend(syntax.group(1));
         }
     }
 
     private static void requireStandardFrontend(String syntax) throws BuildException {
-        if (!syntax.isEmpty() && !DOCKERFILE.matcher(syntax).matches()) {
+        if (!syntax.isEmpty() && !STANDARD_FRONTEND.matcher(syntax).matches()) {
             throw UnsupportedFeatures.requiresBuildkit("the frontend " + syntax);
         }
     }

@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ArrayNode;
 ///
 /// Source: BuildKit's `frontend/dockerui/config.go`, buildx's `build/opt.go`.
 record FrontendOptions(Map<String, String> attributes) {
-    private static final Set<String> KNOWN = Set.of(
+    private static final Set<String> SUPPORTED_OPTIONS = Set.of(
             "add-hosts",
             "cgroup-parent",
             "context",
@@ -40,12 +40,12 @@ record FrontendOptions(Map<String, String> attributes) {
             Set.of("cache-from", "cache-imports", "cmdline", "frontend.caps", "source");
 
     /// An attestation that is switched off, or that buildx adds by itself.
-    private static final String UNASKED = "(.*,)?disabled=true(,.*)?|mode=min,inline-only=true";
+    private static final String IGNORABLE_ATTESTATION = "(.*,)?disabled=true(,.*)?|mode=min,inline-only=true";
 
-    private static final Set<String> REFUSED =
+    private static final Set<String> UNSUPPORTED_OPTIONS =
             Set.of("build-arg:BUILDKIT_SANDBOX_HOSTNAME", "contextsubdir", "hostname");
 
-    private static final List<String> GROUPS = List.of(
+    private static final List<String> OPTION_PREFIXES = List.of(
             "attest:", "build-arg:", "context:", "input-metadata:", "label:", "local-sessionid:", "sharedkey:", "vcs:");
 
     FrontendOptions {
@@ -53,16 +53,16 @@ record FrontendOptions(Map<String, String> attributes) {
     }
 
     static FrontendOptions of(Map<String, String> attributes) throws BuildException {
-        for (Map.Entry<String, String> each : new TreeMap<>(attributes).entrySet()) {
-            String name = each.getKey();
-            String value = each.getValue();
+        for (Map.Entry<String, String> attribute : new TreeMap<>(attributes).entrySet()) {
+            String name = attribute.getKey();
+            String value = attribute.getValue();
             if (name.equals("requestid")) {
                 throw UnsupportedFeatures.requiresBuildkit("--call (%s)".formatted(value));
             }
-            if (name.startsWith("attest:") && !value.matches(UNASKED)) {
+            if (name.startsWith("attest:") && !value.matches(IGNORABLE_ATTESTATION)) {
                 throw UnsupportedFeatures.requiresBuildkit("the attestation --" + name.substring("attest:".length()));
             }
-            if (REFUSED.contains(name) && !value.isEmpty()) {
+            if (UNSUPPORTED_OPTIONS.contains(name) && !value.isEmpty()) {
                 throw UnsupportedFeatures.requiresBuildkit("the build option " + name);
             }
         }
@@ -104,8 +104,8 @@ record FrontendOptions(Map<String, String> attributes) {
     /// Warnings about the options that Docker does not know either.
     List<String> warnings() {
         return attributes.keySet().stream()
-                .filter(name -> !KNOWN.contains(name) && !WITHOUT_EFFECT.contains(name) && !REFUSED.contains(name))
-                .filter(name -> GROUPS.stream().noneMatch(name::startsWith))
+                .filter(name -> !SUPPORTED_OPTIONS.contains(name) && !WITHOUT_EFFECT.contains(name) && !UNSUPPORTED_OPTIONS.contains(name))
+                .filter(name -> OPTION_PREFIXES.stream().noneMatch(name::startsWith))
                 .sorted()
                 .map("the unknown build option %s is ignored"::formatted)
                 .toList();
@@ -152,18 +152,18 @@ record FrontendOptions(Map<String, String> attributes) {
 
     /// Options for the commands' containers, by the names of the parameters of `POST /build`.
     Map<String, String> containerOptions() throws BuildException {
-        Map<String, String> wishes = new TreeMap<>();
-        wishes.put("shmsize", text("shm-size"));
-        wishes.put("cgroupparent", text("cgroup-parent"));
+        Map<String, String> options = new TreeMap<>();
+        options.put("shmsize", text("shm-size"));
+        options.put("cgroupparent", text("cgroup-parent"));
         List<String> hosts = new ArrayList<>();
         for (String host : commaSeparatedValues("add-hosts")) {
             hosts.add(host.replaceFirst("=", ":"));
         }
-        wishes.put("extrahosts", String.join(",", hosts));
+        options.put("extrahosts", String.join(",", hosts));
         if (!text("ulimit").isEmpty()) {
-            wishes.put("ulimits", ulimitsAsJson());
+            options.put("ulimits", ulimitsAsJson());
         }
-        return wishes;
+        return options;
     }
 
     private List<String> commaSeparatedValues(String name) {

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 final class GrpcTransport implements Closeable {
     private static final int LARGEST_MESSAGE_BYTES = 16 << 20;
     /// gRPC closes connections without calls, but a long build step makes none.
-    private static final long NEVER_IDLE_DAYS = 365;
+    private static final long IDLE_TIMEOUT_DAYS = 365;
 
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, Thread.ofPlatform().daemon().name("buildkit").factory(), LocalIoHandler.newFactory());
@@ -69,7 +69,7 @@ final class GrpcTransport implements Closeable {
     }
 
     /// Provides a channel for requests to the client until the connection ends.
-    void runReverseChannel(Duplex client, ChannelListener user) throws IOException {
+    void runReverseChannel(Duplex client, ChannelListener listener) throws IOException {
         LocalAddress address = new LocalAddress("session-" + UUID.randomUUID());
         ChannelPump pump = new ChannelPump();
         Channel accepting = new ServerBootstrap()
@@ -85,13 +85,13 @@ final class GrpcTransport implements Closeable {
                 .overrideAuthority("localhost")
                 .withOption(ChannelOption.SO_KEEPALIVE, null)
                 .maxInboundMessageSize(LARGEST_MESSAGE_BYTES)
-                .idleTimeout(NEVER_IDLE_DAYS, TimeUnit.DAYS)
+                .idleTimeout(IDLE_TIMEOUT_DAYS, TimeUnit.DAYS)
                 .directExecutor()
                 .usePlaintext()
                 .build();
         try {
             var _ = channel.getState(true);
-            user.onOpen(channel);
+            listener.onOpen(channel);
             pump.run(client);
         } finally {
             var _ = channel.shutdownNow();

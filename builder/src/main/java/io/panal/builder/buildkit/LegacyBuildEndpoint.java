@@ -32,7 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// Source: Docker CLI 20.10, `image/build_buildkit.go`; moby's `builder/builder-next/builder.go`.
 final class LegacyBuildEndpoint {
     /// Parameters that only the classic builder honours, in Docker too.
-    private static final List<String> CLASSIC = List.of(
+    private static final List<String> CLASSIC_ONLY_PARAMETERS = List.of(
             "memory",
             "memswap",
             "cpushares",
@@ -73,7 +73,7 @@ final class LegacyBuildEndpoint {
         } catch (BuildException refused) {
             throw new HttpRefusal(400, String.valueOf(refused.getMessage()));
         }
-        for (String name : CLASSIC) {
+        for (String name : CLASSIC_ONLY_PARAMETERS) {
             if (!List.of("", "0", "default", "null", "[]").contains(query.text(name))) {
                 job.progress().warn("%s is ignored: only the classic builder honours it".formatted(name));
             }
@@ -82,24 +82,24 @@ final class LegacyBuildEndpoint {
         String id = query.text("buildid");
         running.put(id, Thread.currentThread());
         try (JsonLinesResponse lines = new JsonLinesResponse(call.exchange())) {
-            Thread told = Thread.ofVirtual().name("build-progress").start(() -> streamProgress(job.progress(), lines));
+            Thread progressThread = Thread.ofVirtual().name("build-progress").start(() -> streamProgress(job.progress(), lines));
             try {
                 StoredImage image =
                         frontend.build(job, new Frontend.Request("dockerfile.v0", attributes, Map.of(), context));
                 BuildSession session = job.session(sessions);
-                Map<String, String> facts = exports.run(job.progress(), session, image, exporters);
-                finishProgress(job.progress(), told);
-                if (facts.containsKey("containerimage.config.digest")) {
+                Map<String, String> metadata = exports.run(job.progress(), session, image, exporters);
+                finishProgress(job.progress(), progressThread);
+                if (metadata.containsKey("containerimage.config.digest")) {
                     lines.sendAux(
                             "moby.image.id",
                             node -> node.putObject("aux")
                                     .put("ID", image.configuration().id()));
                 }
             } catch (StatusRuntimeException failed) {
-                finishProgress(job.progress(), told);
+                finishProgress(job.progress(), progressThread);
                 lines.fail(String.valueOf(failed.getStatus().getDescription()));
             } catch (IOException failed) {
-                finishProgress(job.progress(), told);
+                finishProgress(job.progress(), progressThread);
                 lines.fail(String.valueOf(failed.getMessage()));
             } finally {
                 job.progress().end();
@@ -111,15 +111,15 @@ final class LegacyBuildEndpoint {
         }
     }
 
-    private static void finishProgress(BuildProgress progress, Thread told) throws InterruptedException {
+    private static void finishProgress(BuildProgress progress, Thread progressThread) throws InterruptedException {
         progress.end();
-        told.join();
+        progressThread.join();
     }
 
     private static void streamProgress(BuildProgress progress, JsonLinesResponse lines) {
         try {
-            for (var news = progress.next(); news.isPresent(); news = progress.next()) {
-                String trace = Base64.getEncoder().encodeToString(news.get().toByteArray());
+            for (var updates = progress.next(); updates.isPresent(); updates = progress.next()) {
+                String trace = Base64.getEncoder().encodeToString(updates.get().toByteArray());
                 lines.sendAux("moby.buildkit.trace", node -> node.put("aux", trace));
             }
         } catch (IOException | InterruptedException gone) {
@@ -148,14 +148,14 @@ final class LegacyBuildEndpoint {
         if (query.isSet("pull")) {
             attributes.put("image-resolve-mode", "pull");
         }
-        parseJsonParameter(query, "buildargs").properties().forEach(each -> putWithPrefix(attributes, "build-arg:", each));
-        parseJsonParameter(query, "labels").properties().forEach(each -> putWithPrefix(attributes, "label:", each));
+        parseJsonParameter(query, "buildargs").properties().forEach(argument -> putWithPrefix(attributes, "build-arg:", argument));
+        parseJsonParameter(query, "labels").properties().forEach(label -> putWithPrefix(attributes, "label:", label));
         return attributes;
     }
 
-    private static void putWithPrefix(Map<String, String> attributes, String group, Map.Entry<String, JsonNode> each) {
-        if (!each.getValue().isNull()) {
-            attributes.put(group + each.getKey(), each.getValue().asString(""));
+    private static void putWithPrefix(Map<String, String> attributes, String prefix, Map.Entry<String, JsonNode> property) {
+        if (!property.getValue().isNull()) {
+            attributes.put(prefix + property.getKey(), property.getValue().asString(""));
         }
     }
 
@@ -187,8 +187,8 @@ final class LegacyBuildEndpoint {
                     Exporter.newBuilder().setType(output.path("Type").asString(""));
             output.path("Attrs")
                     .properties()
-                    .forEach(each ->
-                            exporter.putAttrs(each.getKey(), each.getValue().asString("")));
+                    .forEach(attribute ->
+                            exporter.putAttrs(attribute.getKey(), attribute.getValue().asString("")));
             if (exporter.getType().equals("cacheonly")) {
                 return List.of();
             }

@@ -18,13 +18,13 @@ import java.util.Optional;
 /// A client uses them to pass the result of one build to another: `additional_contexts: [base=service:base]` in a
 /// compose file.
 final class LlbDefinitions {
-    private static final String IMAGE = "docker-image://";
+    private static final String IMAGE_PREFIX = "docker-image://";
 
     private LlbDefinitions() {}
 
     static Definition of(StoredImage image) {
         ByteString source = Op.newBuilder()
-                .setSource(SourceOp.newBuilder().setIdentifier(IMAGE + image.digest()))
+                .setSource(SourceOp.newBuilder().setIdentifier(IMAGE_PREFIX + image.digest()))
                 .build()
                 .toByteString();
         String digest = Digest.of(source.toByteArray()).toString();
@@ -45,8 +45,8 @@ final class LlbDefinitions {
         Optional<String> found = Optional.empty();
         for (ByteString bytes : definition.getDefList()) {
             Op op = parseOp(bytes);
-            if (op.hasSource() && op.getSource().getIdentifier().startsWith(IMAGE) && found.isEmpty()) {
-                found = Optional.of(op.getSource().getIdentifier().substring(IMAGE.length()));
+            if (op.hasSource() && op.getSource().getIdentifier().startsWith(IMAGE_PREFIX) && found.isEmpty()) {
+                found = Optional.of(op.getSource().getIdentifier().substring(IMAGE_PREFIX.length()));
             } else if (op.hasSource()
                     || op.getInputsCount() != 1
                     || !op.getUnknownFields().asMap().isEmpty()) {

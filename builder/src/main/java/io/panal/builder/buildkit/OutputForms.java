@@ -22,14 +22,14 @@ import java.util.regex.Pattern;
 final class OutputForms {
     private static final Pattern ANNOTATION =
             Pattern.compile("annotation(?:-([a-z-]+))?(?:\\[([A-Za-z0-9_/-]+)])?\\.(\\S+)");
-    private static final List<String> OTHERS =
+    private static final List<String> FORMAT_OPTIONS =
             List.of("compression", "compression-level", "force-compression", "oci-mediatypes");
 
     private OutputForms() {}
 
     /// Whether [#of] reads this option.
     static boolean isFormOption(String option) {
-        return OTHERS.contains(option) || ANNOTATION.matcher(option).matches();
+        return FORMAT_OPTIONS.contains(option) || ANNOTATION.matcher(option).matches();
     }
 
     static ImageForm of(Map<String, String> options) throws BuildException {
@@ -40,7 +40,7 @@ final class OutputForms {
                 annotations.add(annotation(key, option.getValue()));
             }
         }
-        boolean needsOci = annotations.stream().anyMatch(each -> each.place() != AnnotationTarget.MANIFEST);
+        boolean needsOci = annotations.stream().anyMatch(annotation -> annotation.place() != AnnotationTarget.MANIFEST);
         return new ImageForm(
                 new LayerCompression(compression(options), compressionLevel(options), parseBoolean(options, "force-compression", false)),
                 annotations,
@@ -84,8 +84,8 @@ final class OutputForms {
     }
 
     /// An option without a value is true.
-    private static boolean parseBoolean(Map<String, String> options, String name, boolean usual) throws BuildException {
-        String text = options.getOrDefault(name, String.valueOf(usual));
+    private static boolean parseBoolean(Map<String, String> options, String name, boolean defaultValue) throws BuildException {
+        String text = options.getOrDefault(name, String.valueOf(defaultValue));
         return text.isEmpty()
                 || Booleans.parse(text)
                         .orElseThrow(

@@ -14,7 +14,7 @@ import java.util.Optional;
 /// An archive on disk whose files can be written in any order and at the same time: each file's position is fixed
 /// when it is added.
 final class RandomAccessArchive implements Closeable {
-    private static final int BLOCK = 512;
+    private static final int TAR_BLOCK_BYTES = 512;
 
     private final FileChannel channel;
     private long end;
@@ -35,12 +35,12 @@ final class RandomAccessArchive implements Closeable {
         new TarWriter(head).writeHeader(entry);
         write(ByteBuffer.wrap(head.toByteArray()), end);
         long place = end + head.size();
-        end = place + (entry.sizeBytes() + BLOCK - 1) / BLOCK * BLOCK;
+        end = place + (entry.sizeBytes() + TAR_BLOCK_BYTES - 1) / TAR_BLOCK_BYTES * TAR_BLOCK_BYTES;
         return place;
     }
 
-    void write(ByteBuffer bytes, long place) throws IOException {
-        long at = place;
+    void write(ByteBuffer bytes, long offset) throws IOException {
+        long at = offset;
         while (bytes.hasRemaining()) {
             at += channel.write(bytes, at);
         }
@@ -81,7 +81,7 @@ final class RandomAccessArchive implements Closeable {
     public void close() throws IOException {
         try (channel) {
             copyPending();
-            write(ByteBuffer.allocate(2 * BLOCK), end);
+            write(ByteBuffer.allocate(2 * TAR_BLOCK_BYTES), end);
         }
     }
 }

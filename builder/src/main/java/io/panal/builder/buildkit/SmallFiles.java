@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /// Reads small text files from an archive: a Dockerfile and its `.dockerignore`.
 final class SmallFiles {
-    private static final int MOST_BYTES = 1 << 20;
-    private static final int MOST_LINKS = 40;
+    private static final int FILE_BYTES_MAX = 1 << 20;
+    private static final int SYMLINK_HOPS_MAX = 40;
 
     private final Map<String, String> texts = new HashMap<>();
     private final ListBudget budget = new ListBudget();
@@ -37,7 +37,7 @@ final class SmallFiles {
 
     private void add(TarEntry entry, TarReader tar) throws IOException {
         if (entry.kind() == TarEntry.Kind.FILE) {
-            if (entry.sizeBytes() > MOST_BYTES) {
+            if (entry.sizeBytes() > FILE_BYTES_MAX) {
                 throw new BuildException(
                         "%s is too large: %d bytes, and the limit is 1 MiB".formatted(entry.name(), entry.sizeBytes()));
             }
@@ -54,7 +54,7 @@ final class SmallFiles {
     /// Returns the text of a file; follows links.
     Optional<String> text(String name) {
         String path = name;
-        for (int i = 0; i < MOST_LINKS && links.containsKey(path); i++) {
+        for (int i = 0; i < SYMLINK_HOPS_MAX && links.containsKey(path); i++) {
             path = links.getOrDefault(path, path);
         }
         return Optional.ofNullable(texts.get(path));

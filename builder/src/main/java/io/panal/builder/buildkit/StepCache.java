@@ -16,7 +16,7 @@ import java.util.function.BinaryOperator;
 
 /// The build cache: results of single steps, cache mounts, and former contexts.
 public final class StepCache {
-    private static final String STEP = "a step of a build";
+    private static final String STEP_DESCRIPTION = "a step of a build";
 
     private final ImageStore store;
     private final Builds builds;
@@ -55,7 +55,7 @@ public final class StepCache {
         boolean isNew = !image.layers().isEmpty()
                 && counted.add(image.layers().getLast().chain());
         long size = isNew ? image.layers().getLast().sizeBytes() : 0;
-        return new CacheRecord(image.configuration().id(), STEP, image.createdAt(), size, isUsed(image));
+        return new CacheRecord(image.configuration().id(), STEP_DESCRIPTION, image.createdAt(), size, isUsed(image));
     }
 
     /// What a prune leaves. A size of zero sets no limit; without any limit, nothing stays.
@@ -98,11 +98,11 @@ public final class StepCache {
         }
         long total = sizes.values().stream().mapToLong(Long::longValue).sum();
         long allowed = limits.keptBytes(total, contexts.freeBytes());
-        List<CacheRecord> gone = new ArrayList<>();
+        List<CacheRecord> removed = new ArrayList<>();
         long left = total;
         for (PruneCandidate entry : entries) {
-            CacheRecord kept = entry.cacheRecord();
-            boolean stays = limits.until().filter(kept.createdAt()::isAfter).isPresent()
+            CacheRecord cacheRecord = entry.cacheRecord();
+            boolean stays = limits.until().filter(cacheRecord.createdAt()::isAfter).isPresent()
                     || (limits.hasSizeLimit() && (left <= allowed || entry.sizes().isEmpty()));
             if (stays || !entry.removal().run()) {
                 continue;
@@ -112,12 +112,12 @@ public final class StepCache {
                 freed += holders.merge(part.getKey(), -1, Integer::sum) == 0 ? part.getValue() : 0;
             }
             left -= freed;
-            if (!kept.isUsed()) {
-                gone.add(new CacheRecord(kept.id(), kept.description(), kept.createdAt(), freed, false));
+            if (!cacheRecord.isUsed()) {
+                removed.add(new CacheRecord(cacheRecord.id(), cacheRecord.description(), cacheRecord.createdAt(), freed, false));
             }
         }
         builds.onCachePruned(total - left);
-        return gone;
+        return removed;
     }
 
     /// In the order of removal. A step is as young as the youngest one that continues it, and goes after that.
@@ -145,7 +145,7 @@ public final class StepCache {
                     ? step.createdAt()
                     : youngest.getOrDefault(step.layers().getLast().chain(), step.createdAt());
             entries.add(new PruneCandidate(
-                    new CacheRecord(step.configuration().id(), STEP, time, 0, isUsed(step)), sizes, () -> remove(step)));
+                    new CacheRecord(step.configuration().id(), STEP_DESCRIPTION, time, 0, isUsed(step)), sizes, () -> remove(step)));
         }
         for (CacheRecord mount : builds.cacheMounts()) {
             entries.add(

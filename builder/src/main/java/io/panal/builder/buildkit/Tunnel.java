@@ -29,13 +29,13 @@ final class Tunnel implements StreamObserver<BytesMessage> {
     }
 
     /// @return receives the client's messages
-    static StreamObserver<BytesMessage> open(StreamObserver<BytesMessage> responses, ConnectionHandler use) {
+    static StreamObserver<BytesMessage> open(StreamObserver<BytesMessage> responses, ConnectionHandler handler) {
         Tunnel tunnel = new Tunnel((ServerCallStreamObserver<BytesMessage>) responses);
         // Requests one message at a time, so that unread data stays at the client.
         tunnel.client.disableAutoRequest();
         BlockingCalls.serveStreaming(responses, outlet -> {
             tunnel.client.request(1);
-            use.handle(new Duplex(tunnel.new Input(), new Output(outlet)));
+            handler.handle(new Duplex(tunnel.new Input(), new Output(outlet)));
         });
         return tunnel;
     }

@@ -6,10 +6,10 @@ import io.panal.builder.dockerfile.BuildException;
 final class UnsupportedFeatures {
     private UnsupportedFeatures() {}
 
-    /// @param what the subject of the sentence
-    static BuildException requiresBuildkit(String what) {
+    /// @param feature the subject of the sentence
+    static BuildException requiresBuildkit(String feature) {
         return new BuildException("""
                 %s is not supported by Panal's builder. Start BuildKit in a container, and build with --builder buildkit and --push or --load:
-                docker buildx create --name buildkit --driver docker-container --bootstrap""".formatted(what));
+                docker buildx create --name buildkit --driver docker-container --bootstrap""".formatted(feature));
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 /// They include attestations, so that buildx sends the request and Panal's refusal can say what to do. Source of the
 /// names: BuildKit's `frontend/gateway/pb/caps.go`, `solver/pb/caps.go` and `worker/label`.
 final class Worker {
-    private static final List<String> GATEWAY = List.of(
+    private static final List<String> GATEWAY_CAPABILITIES = List.of(
             "solve.base",
             "resolveimage",
             "resolveimage.resolvemode",
@@ -24,7 +24,7 @@ final class Worker {
             "gateway.solve.evaluate",
             "gateway.evaluate",
             "frontend.caps");
-    private static final List<String> INSTRUCTIONS = List.of(
+    private static final List<String> LLB_CAPABILITIES = List.of(
             "source.image",
             "constraints",
             "platform",
@@ -70,11 +70,11 @@ final class Worker {
     }
 
     static List<APICap> gatewayCapabilities() {
-        return toCapabilities(GATEWAY);
+        return toCapabilities(GATEWAY_CAPABILITIES);
     }
 
     static List<APICap> llbCapabilities() {
-        return toCapabilities(INSTRUCTIONS);
+        return toCapabilities(LLB_CAPABILITIES);
     }
 
     private static List<APICap> toCapabilities(List<String> names) {

@@ -19,10 +19,10 @@ import java.util.Optional;
 final class AddedArchives implements Closeable {
     private static final System.Logger LOG = System.getLogger(AddedArchives.class.getName());
     /// Each has buffers, and may have a process that decompresses it.
-    private static final int MOST_ARCHIVES = 100;
+    private static final int ARCHIVES_MAX = 100;
 
-    private static final int BLOCK = 512;
-    private static final int MAGIC_AT = 257;
+    private static final int TAR_BLOCK_BYTES = 512;
+    private static final int MAGIC_OFFSET = 257;
     private static final String MAGIC = "ustar";
 
     private final Map<CopiedFiles.Source, InputStream> open = new HashMap<>();
@@ -37,19 +37,19 @@ final class AddedArchives implements Closeable {
         } else {
             content.close();
         }
-        if (open.size() > MOST_ARCHIVES) {
+        if (open.size() > ARCHIVES_MAX) {
             throw new BuildException(
-                    "ADD unpacks at most %d archives: use several instructions".formatted(MOST_ARCHIVES));
+                    "ADD unpacks at most %d archives: use several instructions".formatted(ARCHIVES_MAX));
         }
     }
 
     private static boolean isArchive(InputStream content) {
-        content.mark(BLOCK);
+        content.mark(TAR_BLOCK_BYTES);
         try {
-            byte[] head = content.readNBytes(BLOCK);
+            byte[] head = content.readNBytes(TAR_BLOCK_BYTES);
             content.reset();
-            return head.length == BLOCK
-                    && new String(head, MAGIC_AT, MAGIC.length(), StandardCharsets.US_ASCII).equals(MAGIC);
+            return head.length == TAR_BLOCK_BYTES
+                    && new String(head, MAGIC_OFFSET, MAGIC.length(), StandardCharsets.US_ASCII).equals(MAGIC);
         } catch (IOException damaged) {
             LOG.log(Level.DEBUG, () -> "file is not an archive, copying it unchanged reason=" + damaged.getMessage());
             return false;

@@ -12,9 +12,9 @@ final class ArgumentCounts {
     private ArgumentCounts() {}
 
     /// @throws BuildException with a message for users, but without a line number
-    static void check(Instruction read) throws BuildException {
-        String word = read.keyword();
-        boolean empty = read.rest().isEmpty();
+    static void check(Instruction instruction) throws BuildException {
+        String word = instruction.keyword();
+        boolean empty = instruction.rest().isEmpty();
         if (empty && AT_LEAST_ONE.contains(word)) {
             throw new BuildException(word + " requires at least one argument");
         }
@@ -22,25 +22,25 @@ final class ArgumentCounts {
             throw new BuildException(word + " requires exactly one argument");
         }
         switch (word) {
-            case "COPY", "ADD" -> checkCopyArguments(read);
-            case "RUN" -> RunMounts.check(read);
+            case "COPY", "ADD" -> checkCopyArguments(instruction);
+            case "RUN" -> RunMounts.check(instruction);
             case "SHELL" -> {
-                if (read.jsonArguments().isEmpty()) {
+                if (instruction.jsonArguments().isEmpty()) {
                     throw new BuildException("SHELL requires the arguments to be in JSON form");
                 }
             }
             case "HEALTHCHECK" -> {
-                var _ = Healthchecks.of(read);
+                var _ = Healthchecks.of(instruction);
             }
             case "ONBUILD" -> {
-                Instruction later = Dockerfile.parseInstruction(read.place(), read.rest(), read.documents(), read.budget());
-                if (Set.of("FROM", "MAINTAINER").contains(later.keyword())) {
-                    throw new BuildException("%s isn't allowed as an ONBUILD trigger".formatted(later.keyword()));
+                Instruction trigger = Dockerfile.parseInstruction(instruction.place(), instruction.rest(), instruction.documents(), instruction.budget());
+                if (Set.of("FROM", "MAINTAINER").contains(trigger.keyword())) {
+                    throw new BuildException("%s isn't allowed as an ONBUILD trigger".formatted(trigger.keyword()));
                 }
-                if (later.keyword().equals("ONBUILD")) {
+                if (trigger.keyword().equals("ONBUILD")) {
                     throw new BuildException("Chaining ONBUILD via `ONBUILD ONBUILD` isn't allowed");
                 }
-                if (!read.documents().isEmpty()) {
+                if (!instruction.documents().isEmpty()) {
                     throw new BuildException("here-documents are not supported in ONBUILD: an image stores one line");
                 }
             }
@@ -48,17 +48,17 @@ final class ArgumentCounts {
         }
     }
 
-    private static void checkCopyArguments(Instruction read) throws BuildException {
-        List<String> words = read.jsonArguments().orElse(List.of(read.rest().split("\\s+")));
+    private static void checkCopyArguments(Instruction instruction) throws BuildException {
+        List<String> words = instruction.jsonArguments().orElse(List.of(instruction.rest().split("\\s+")));
         if (words.size() < 2) {
             throw new BuildException(
                     "%s requires at least two arguments, but only one was provided. Destination could not be determined"
-                            .formatted(read.keyword()));
+                            .formatted(instruction.keyword()));
         }
-        if (read.jsonArguments().isEmpty() && HereDocuments.parseMarker(words.getLast()).isPresent()) {
-            throw new BuildException("%s cannot accept a heredoc as a destination".formatted(read.keyword()));
+        if (instruction.jsonArguments().isEmpty() && HereDocuments.parseMarker(words.getLast()).isPresent()) {
+            throw new BuildException("%s cannot accept a heredoc as a destination".formatted(instruction.keyword()));
         }
-        if (read.flag("from").contains("$")) {
+        if (instruction.flag("from").contains("$")) {
             throw new BuildException(
                     "variable expansion is not supported for --from, define a new stage with FROM using ARG from global scope as a workaround");
         }

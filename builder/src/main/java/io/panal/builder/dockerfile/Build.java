@@ -32,8 +32,8 @@ public record Build(
     }
 
     /// A build that uses all files of its context.
-    public Build(String dockerfile, Path context, Map<String, Context> contexts, Options options, SecretProvider entrusted) {
-        this(dockerfile, context, contexts, options, entrusted, List.of());
+    public Build(String dockerfile, Path context, Map<String, Context> contexts, Options options, SecretProvider secrets) {
+        this(dockerfile, context, contexts, options, secrets, List.of());
     }
 
     /// @param arguments `--build-arg`

@@ -7,9 +7,9 @@ import java.util.List;
 /// The reason why a build has failed, for users. It hides the logins of URLs.
 public final class BuildException extends IOException {
     private static final long serialVersionUID = 1L;
-    private static final String RULE = "-".repeat(20);
+    private static final String SEPARATOR_LINE = "-".repeat(20);
     /// Number of lines to show before and after the failed ones.
-    private static final int AROUND = 2;
+    private static final int CONTEXT_LINES = 2;
 
     /// The exit code of the failed command; 0 if no command has failed.
     private final int code;
@@ -55,13 +55,13 @@ public final class BuildException extends IOException {
     BuildException attachExcerpt(String dockerfile, String name) {
         if (firstLine > 0 && excerpt.isEmpty()) {
             List<String> lines = Printable.withoutLogins(dockerfile).lines().toList();
-            StringBuilder shown = new StringBuilder("%s:%d\n%s\n".formatted(name, firstLine, RULE));
-            int end = Math.min(lines.size(), lastLine + AROUND);
-            for (int i = Math.max(1, firstLine - AROUND); i <= end; i++) {
+            StringBuilder listing = new StringBuilder("%s:%d\n%s\n".formatted(name, firstLine, SEPARATOR_LINE));
+            int end = Math.min(lines.size(), lastLine + CONTEXT_LINES);
+            for (int i = Math.max(1, firstLine - CONTEXT_LINES); i <= end; i++) {
                 String mark = i >= firstLine && i <= lastLine ? ">>>" : "   ";
-                shown.append("%4d | %s %s\n".formatted(i, mark, lines.get(i - 1)));
+                listing.append("%4d | %s %s\n".formatted(i, mark, lines.get(i - 1)));
             }
-            excerpt = shown.append(RULE).toString();
+            excerpt = listing.append(SEPARATOR_LINE).toString();
         }
         return this;
     }

@@ -44,12 +44,12 @@ public enum BuildHistory {
 
         @Override
         String comment() {
-            return CACHED;
+            return BUILDKIT_COMMENT;
         }
     };
 
     /// BuildKit's comment for each step, by which clients recognise its images.
-    public static final String CACHED = "buildkit.dockerfile.v0";
+    public static final String BUILDKIT_COMMENT = "buildkit.dockerfile.v0";
 
     /// The text for an instruction that changes no file, or creates the working directory.
     abstract String formatSetting(String text);

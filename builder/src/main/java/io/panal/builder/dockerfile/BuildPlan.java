@@ -50,20 +50,20 @@ record BuildPlan(
         Optional<Platform> platform = BuildPlatform.parse(options.platform());
         Map<String, String> arguments =
                 BuildPlatform.predefinedArguments(platform.orElse(BuildPlatform.NATIVE), options.target());
-        for (Instruction each : instructions) {
-            if (each.keyword().equals("FROM")) {
-                parts.add(parseStage(parts.size(), each, arguments, platform));
+        for (Instruction instruction : instructions) {
+            if (instruction.keyword().equals("FROM")) {
+                parts.add(parseStage(parts.size(), instruction, arguments, platform));
             } else if (!parts.isEmpty()) {
-                parts.getLast().steps().add(each);
-            } else if (each.keyword().equals("ARG")) {
-                before.add(each);
-                for (BuildVariables.Argument argument : BuildVariables.parseArguments(each, arguments)) {
+                parts.getLast().steps().add(instruction);
+            } else if (instruction.keyword().equals("ARG")) {
+                before.add(instruction);
+                for (BuildVariables.Argument argument : BuildVariables.parseArguments(instruction, arguments)) {
                     Optional.ofNullable(options.arguments().get(argument.name()))
                             .or(argument::value)
                             .ifPresent(value -> arguments.put(argument.name(), value));
                 }
             } else {
-                throw new BuildException("no build stage in current context").at(each.place());
+                throw new BuildException("no build stage in current context").at(instruction.place());
             }
         }
         if (parts.isEmpty()) {

@@ -25,16 +25,16 @@ final class BuildVariables {
             "ALL_PROXY",
             "all_proxy");
 
-    private final Map<String, String> given;
+    private final Map<String, String> userArguments;
     private final Map<String, String> globals;
     private final BuildHistory builder;
     private final Map<String, String> arguments = new TreeMap<>();
 
-    /// @param given `--build-arg`
+    /// @param userArguments `--build-arg`
     /// @param globals arguments from before the first stage
-    BuildVariables(Map<String, String> given, Map<String, String> globals, BuildHistory builder) {
+    BuildVariables(Map<String, String> userArguments, Map<String, String> globals, BuildHistory builder) {
         this.builder = builder;
-        this.given = given;
+        this.userArguments = userArguments;
         this.globals = globals;
     }
 
@@ -55,7 +55,7 @@ final class BuildVariables {
 
     void declare(Instruction instruction, Map<String, String> environment) throws BuildException {
         for (Argument argument : parseArguments(instruction, variables(environment))) {
-            Optional.ofNullable(given.get(argument.name()))
+            Optional.ofNullable(userArguments.get(argument.name()))
                     .or(argument::value)
                     .or(() -> Optional.ofNullable(globals.get(argument.name())))
                     .ifPresent(value -> arguments.put(argument.name(), value));
@@ -83,7 +83,7 @@ final class BuildVariables {
     }
 
     List<String> proxies(Map<String, String> environment) {
-        Map<String, String> proxies = new TreeMap<>(given);
+        Map<String, String> proxies = new TreeMap<>(userArguments);
         proxies.keySet().retainAll(PROXIES);
         proxies.keySet().removeAll(arguments.keySet());
         if (builder == BuildHistory.CLASSIC) {
@@ -94,7 +94,7 @@ final class BuildVariables {
 
     private static List<String> pairs(Map<String, String> values) {
         return values.entrySet().stream()
-                .map(each -> each.getKey() + "=" + each.getValue())
+                .map(variable -> variable.getKey() + "=" + variable.getValue())
                 .toList();
     }
 }

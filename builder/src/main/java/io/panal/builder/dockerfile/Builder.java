@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /// Builds an image. The stages run at the same time; a stage waits for another one only if it needs its files.
 public final class Builder {
     /// Java cannot load classes where a container's root is the root. Naming them here loads them before.
-    static final List<Class<?>> NEEDED_INSIDE = List.of(
+    static final List<Class<?>> PRELOADED_CLASSES = List.of(
             ImagePaths.class,
             ImageFiles.class,
             CopiedFiles.class,
@@ -43,36 +43,36 @@ public final class Builder {
     static final int LARGEST_TEXT_BYTES = 1 << 20;
 
     private final Build build;
-    private final Build.Environment here;
-    private final Build.ProgressListener telling;
+    private final Build.Environment environment;
+    private final Build.ProgressListener listener;
     private final BuildPlan plan;
     private final StepImages images;
     /// Limits the number of steps that run at the same time.
-    private final Semaphore turns =
+    private final Semaphore stepPermits =
             new Semaphore(Math.max(2, Runtime.getRuntime().availableProcessors()));
     private final Map<Integer, FutureTask<Stage.Result>> stages = new TreeMap<>();
     private final AtomicReference<Optional<Exception>> failure = new AtomicReference<>(Optional.empty());
 
-    private Builder(Build build, Build.Environment here, Build.ProgressListener telling, BuildPlan plan) {
+    private Builder(Build build, Build.Environment environment, Build.ProgressListener listener, BuildPlan plan) {
         this.build = build;
-        this.here = here;
-        this.telling = telling;
+        this.environment = environment;
+        this.listener = listener;
         this.plan = plan;
-        this.images = new StepImages(here.containers(), here.runner().keepsContainers());
+        this.images = new StepImages(environment.containers(), environment.runner().keepsContainers());
     }
 
     /// Builds a Dockerfile's image.
     ///
     /// @return the image of the last stage, or of the requested one
     /// @throws IOException with a message for users
-    public static StoredImage run(Build build, Build.Environment here, Build.ProgressListener telling)
+    public static StoredImage run(Build build, Build.Environment environment, Build.ProgressListener listener)
             throws IOException, InterruptedException {
         try (FileSet context = FileSet.open(build.context())) {
             Dockerfile.ParseResult read = Dockerfile.read(build.dockerfile());
             BuildPlan plan = BuildPlan.of(read.instructions(), build.options());
-            Checks.of(read, plan).withArguments(build.options().arguments()).report(telling);
+            Checks.of(read, plan).withArguments(build.options().arguments()).report(listener);
             context.exclude(Globs.Exclusions.of(build.ignored()));
-            return new Builder(build, here, telling, plan).run(context);
+            return new Builder(build, environment, listener, plan).run(context);
         } catch (BuildException failed) {
             throw failed.attachExcerpt(build.dockerfile(), "Dockerfile");
         }
@@ -84,9 +84,9 @@ public final class Builder {
                 new HashSet<>(BuildPlatform.predefinedArguments(BuildPlatform.NATIVE, "").keySet());
         known.addAll(BuildVariables.PROXIES);
         known.add("SOURCE_DATE_EPOCH");
-        for (Instruction each : Dockerfile.parse(build.dockerfile())) {
-            if (each.keyword().equals("ARG")) {
-                for (BuildVariables.Argument argument : BuildVariables.parseArguments(each, Map.of())) {
+        for (Instruction instruction : Dockerfile.parse(build.dockerfile())) {
+            if (instruction.keyword().equals("ARG")) {
+                for (BuildVariables.Argument argument : BuildVariables.parseArguments(instruction, Map.of())) {
                     known.add(argument.name());
                 }
             }
@@ -129,10 +129,10 @@ public final class Builder {
             if (specific.isPresent()) {
                 return specific.get().lines().toList();
             }
-            var usual = Globs.Exclusions.of(
+            var defaultExclusions = Globs.Exclusions.of(
                     readText(files, ".dockerignore").orElse("").lines().toList());
             return List.of(FileNames.clean(name), ".dockerignore").stream()
-                    .filter(usual::excludes)
+                    .filter(defaultExclusions::excludes)
                     .toList();
         }
     }
@@ -151,11 +151,11 @@ public final class Builder {
     private StoredImage run(FileSet context) throws IOException, InterruptedException {
         int total = countSteps();
         int number = 1;
-        for (Instruction each : plan.before()) {
-            Build.Heading heading = new Build.Heading("", number++, total, each.text(), new Build.StagePosition(0, 0));
-            telling.onStepStarted(heading).onCompleted(false);
+        for (Instruction globalArgument : plan.before()) {
+            Build.Heading heading = new Build.Heading("", number++, total, globalArgument.text(), new Build.StagePosition(0, 0));
+            listener.onStepStarted(heading).onCompleted(false);
         }
-        try (MountedFiles mounted = new MountedFiles(images, here.scratch(), context);
+        try (MountedFiles mounted = new MountedFiles(images, environment.scratch(), context);
                 ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int index : plan.needed()) {
                 BuildPlan.StagePlan part = plan.stages().get(index);
@@ -169,7 +169,7 @@ public final class Builder {
             try {
                 for (int index : plan.needed()) {
                     if (index != plan.target()) {
-                        awaitStage(index).image().ifPresent(telling::onStageBuilt);
+                        awaitStage(index).image().ifPresent(listener::onStageBuilt);
                     }
                 }
                 return awaitStage(plan.target())
@@ -233,12 +233,12 @@ public final class Builder {
         if (named.isPresent()) {
             return switch (named.get()) {
                 case Build.Context.Files files -> new Source.Archive(files.archive());
-                case Build.Context.Image image -> new Source.Image(here.bases().image(image.name(), platform));
+                case Build.Context.Image image -> new Source.Image(environment.bases().image(image.name(), platform));
             };
         }
         Optional<BuildPlan.StagePlan> stage = plan.sourceStage(from, index);
         if (stage.isEmpty()) {
-            return new Source.Image(here.bases().image(from, platform));
+            return new Source.Image(environment.bases().image(from, platform));
         }
         Stage.Result made = awaitStage(stage.get().index());
         return new Source.Image(
@@ -267,11 +267,11 @@ public final class Builder {
     }
 
     Build.Environment environment() {
-        return here;
+        return environment;
     }
 
     Build.ProgressListener listener() {
-        return telling;
+        return listener;
     }
 
     BuildPlan plan() {
@@ -283,7 +283,7 @@ public final class Builder {
     }
 
     Semaphore stepPermits() {
-        return turns;
+        return stepPermits;
     }
 
     static String shortId(StoredImage image) {

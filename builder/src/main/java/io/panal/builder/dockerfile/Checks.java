@@ -13,7 +13,7 @@ import java.util.TreeSet;
 ///
 /// Source: Docker's build checks. The names and messages are those of Docker 28.5.
 record Checks(List<Violation> found, String directive) {
-    private static final Set<String> LAST_COUNTS = Set.of("CMD", "ENTRYPOINT", "HEALTHCHECK");
+    private static final Set<String> ONCE_PER_STAGE = Set.of("CMD", "ENTRYPOINT", "HEALTHCHECK");
 
     private record Violation(String rule, String text, int line) {}
 
@@ -44,17 +44,17 @@ record Checks(List<Violation> found, String directive) {
     }
 
     private static void checkCasing(List<Instruction> instructions, List<Violation> found) {
-        long small = instructions.stream().filter(Checks::isLowercase).count();
-        boolean mostlySmall = 2 * small > instructions.size();
-        for (Instruction each : instructions) {
-            String written = each.text().split("\\s+", 2)[0];
-            String expected = mostlySmall ? each.keyword().toLowerCase(Locale.ROOT) : each.keyword();
+        long lowercaseCount = instructions.stream().filter(Checks::isLowercase).count();
+        boolean mostlyLowercase = 2 * lowercaseCount > instructions.size();
+        for (Instruction instruction : instructions) {
+            String written = instruction.text().split("\\s+", 2)[0];
+            String expected = mostlyLowercase ? instruction.keyword().toLowerCase(Locale.ROOT) : instruction.keyword();
             if (!written.equals(expected)) {
                 found.add(new Violation(
                         "ConsistentInstructionCasing",
                         "Command '%s' should match the case of the command majority (%s)"
-                                .formatted(written, mostlySmall ? "lowercase" : "uppercase"),
-                        each.line()));
+                                .formatted(written, mostlyLowercase ? "lowercase" : "uppercase"),
+                        instruction.line()));
             }
         }
     }
@@ -63,47 +63,47 @@ record Checks(List<Violation> found, String directive) {
         return instruction.text().startsWith(instruction.keyword().toLowerCase(Locale.ROOT));
     }
 
-    private static void checkStage(BuildPlan.StagePlan part, boolean continues, List<Violation> found) {
+    private static void checkStage(BuildPlan.StagePlan part, boolean hasBaseStage, List<Violation> found) {
         Set<String> seen = new HashSet<>();
-        for (Instruction each : part.steps()) {
-            String word = each.keyword();
-            if (LAST_COUNTS.contains(word) && !seen.add(word)) {
+        for (Instruction instruction : part.steps()) {
+            String word = instruction.keyword();
+            if (ONCE_PER_STAGE.contains(word) && !seen.add(word)) {
                 found.add(new Violation(
                         "MultipleInstructionsDisallowed",
                         "Multiple %s instructions should not be used in the same stage because only the last one will be used"
                                 .formatted(word),
-                        each.line()));
+                        instruction.line()));
             }
-            if (Set.of("CMD", "ENTRYPOINT").contains(word) && each.jsonArguments().isEmpty()) {
+            if (Set.of("CMD", "ENTRYPOINT").contains(word) && instruction.jsonArguments().isEmpty()) {
                 found.add(new Violation(
                         "JSONArgsRecommended",
                         "JSON arguments recommended for %s to prevent unintended behavior related to OS signals"
                                 .formatted(word),
-                        each.line()));
+                        instruction.line()));
             }
             if (word.equals("MAINTAINER")) {
                 found.add(new Violation(
                         "MaintainerDeprecated",
                         "Maintainer instruction is deprecated in favor of using label",
-                        each.line()));
+                        instruction.line()));
             }
-            boolean old = !each.rest().split("\\s+", 2)[0].contains("=");
+            boolean old = !instruction.rest().split("\\s+", 2)[0].contains("=");
             if (Set.of("ENV", "LABEL").contains(word) && old) {
                 found.add(new Violation(
                         "LegacyKeyValueFormat",
                         "\"%s key=value\" should be used instead of legacy \"%s key value\" format"
                                 .formatted(word, word),
-                        each.line()));
+                        instruction.line()));
             }
             if (word.equals("WORKDIR")
                     && seen.add(word)
-                    && !continues
-                    && !each.rest().matches("[/$\"'].*")) {
+                    && !hasBaseStage
+                    && !instruction.rest().matches("[/$\"'].*")) {
                 found.add(new Violation(
                         "WorkdirRelativePath",
                         "Relative workdir \"%s\" can have unexpected results if the base image changes"
-                                .formatted(each.rest()),
-                        each.line()));
+                                .formatted(instruction.rest()),
+                        instruction.line()));
             }
         }
     }
@@ -116,13 +116,13 @@ record Checks(List<Violation> found, String directive) {
     /// Reports the mistakes, except those of the rules in `# check=skip=...`.
     ///
     /// @throws BuildException if there are any and the Dockerfile contains `# check=error=true`
-    void report(Build.ProgressListener telling) throws BuildException {
+    void report(Build.ProgressListener listener) throws BuildException {
         Set<String> skipped = new HashSet<>(List.of(directiveOption("skip").split("\\s*,\\s*")));
         Set<String> broken = new TreeSet<>();
-        for (Violation each : found) {
-            if (!skipped.contains("all") && !skipped.contains(each.rule())) {
-                telling.warn(each.rule(), each.text(), each.line());
-                broken.add(each.rule());
+        for (Violation violation : found) {
+            if (!skipped.contains("all") && !skipped.contains(violation.rule())) {
+                listener.warn(violation.rule(), violation.text(), violation.line());
+                broken.add(violation.rule());
             }
         }
         if (!broken.isEmpty() && Booleans.isTrue(directiveOption("error"))) {
@@ -131,8 +131,8 @@ record Checks(List<Violation> found, String directive) {
     }
 
     private String directiveOption(String name) {
-        for (String each : directive.split(";", -1)) {
-            String[] parts = each.strip().split("=", 2);
+        for (String pair : directive.split(";", -1)) {
+            String[] parts = pair.strip().split("=", 2);
             if (parts.length == 2 && parts[0].equals(name)) {
                 return parts[1].strip();
             }

@@ -19,7 +19,7 @@ import java.util.Set;
 /// @param changes instructions of a Dockerfile that change no files
 /// @param names the names for the image in the store
 public record Commit(String comment, String author, List<String> changes, List<String> names) {
-    private static final Set<String> CHANGES = Set.of(
+    private static final Set<String> ALLOWED_INSTRUCTIONS = Set.of(
             "CMD",
             "ENTRYPOINT",
             "ENV",
@@ -42,12 +42,12 @@ public record Commit(String comment, String author, List<String> changes, List<S
         ImageDraft draft = ImageDraft.of(containers.images(), image);
         draft.recordParent(image.configuration().id());
         container.plan().labels().forEach(draft::setLabel);
-        settings.forEach(each -> applySettings(draft, each));
+        settings.forEach(config -> applySettings(draft, config));
         applyChanges(draft, String.join(" ", container.plan().process().command().orElse(List.of())));
-        try (var making = containers.images().beginImport()) {
-            ImageLayer layer = containers.diffToLayer(container.id(), making);
+        try (var imageImport = containers.images().beginImport()) {
+            ImageLayer layer = containers.diffToLayer(container.id(), imageImport);
             List<ImageLayer> layers = ImageLayer.withTopLayer(containers.images().layers(image), layer);
-            return making.createImage(layers, draft.document(), names);
+            return imageImport.createImage(layers, draft.document(), names);
         }
     }
 
@@ -63,12 +63,12 @@ public record Commit(String comment, String author, List<String> changes, List<S
         }
     }
 
-    private void applyChanges(ImageDraft draft, String by) throws BuildException {
+    private void applyChanges(ImageDraft draft, String createdBy) throws BuildException {
         Metadata metadata = new Metadata();
         var budget = new TextBudget();
         for (String change : changes) {
             String word = change.strip().split("\\s+", 2)[0];
-            if (!CHANGES.contains(word.toUpperCase(Locale.ROOT))) {
+            if (!ALLOWED_INSTRUCTIONS.contains(word.toUpperCase(Locale.ROOT))) {
                 throw new BuildException(word + " is not a valid change command");
             }
             String _ = metadata.apply(Dockerfile.parseInstruction(change, budget), draft, draft.environment());
@@ -76,7 +76,7 @@ public record Commit(String comment, String author, List<String> changes, List<S
         if (!author.isEmpty()) {
             draft.setAuthor(author);
         }
-        draft.addHistoryEntry(by, comment, false, Instant.now());
+        draft.addHistoryEntry(createdBy, comment, false, Instant.now());
     }
 
     private static void applySettings(ImageDraft draft, ContainerConfig settings) {

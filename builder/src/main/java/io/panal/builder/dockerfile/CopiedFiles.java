@@ -56,22 +56,22 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
         for (Source source : sources) {
             hash.update(FileNames.bytes("%s %b\n".formatted(source.name(), source.isDirectory())));
             FileSet files = source.files();
-            for (Map.Entry<String, FileSet.IndexedEntry> each :
+            for (Map.Entry<String, FileSet.IndexedEntry> file :
                     source.listFiles(manner.excluded()).entrySet()) {
-                TarEntry entry = each.getValue().entry();
+                TarEntry entry = file.getValue().entry();
                 hash.update(FileNames.bytes(String.join(
                         " ",
-                        each.getKey(),
+                        file.getKey(),
                         entry.kind().toString(),
                         Integer.toOctalString(entry.mode()),
                         entry.link(),
-                        files.size(each.getValue()) + "\n")));
+                        files.size(file.getValue()) + "\n")));
                 if (manner.keepsOwners()) {
                     hash.update(FileNames.bytes(entry.owner() + "\n"));
                 }
                 if (isFile(entry)) {
                     hash.update(FileNames.bytes(entry.capabilities()));
-                    files.updateHash(hash, each.getValue());
+                    files.updateHash(hash, file.getValue());
                 }
             }
         }
@@ -86,25 +86,25 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
     ///
     /// @param archives the result of [#openArchives]
     void write(TarWriter layer, AddedArchives archives) throws IOException {
-        ImagePaths places = new ImagePaths();
+        ImagePaths paths = new ImagePaths();
         Optional<TarEntry.Owner> owner = manner.chown().isEmpty() && manner.keepsOwners()
                 ? Optional.empty()
-                : Optional.of(places.resolveOwner(manner.chown()));
+                : Optional.of(paths.resolveOwner(manner.chown()));
         String destination = manner.destination();
-        boolean into = destination.endsWith("/") || Files.isDirectory(Path.of(destination));
-        if (!into && sources.stream().filter(source -> !source.isDirectory()).count() > 1) {
+        boolean intoDirectory = destination.endsWith("/") || Files.isDirectory(Path.of(destination));
+        if (!intoDirectory && sources.stream().filter(source -> !source.isDirectory()).count() > 1) {
             throw new BuildException(
                     "When using COPY with more than one source file, the destination must be a directory and end with a /");
         }
-        LayerWriter writing = new LayerWriter(layer, places, owner, manner.chmod());
+        LayerWriter writer = new LayerWriter(layer, paths, owner, manner.chmod());
         for (Source source : sources) {
             Optional<TarReader> archive = archives.find(source);
             if (archive.isPresent()) {
-                unpack(layer, places, archive.get());
-            } else if (source.isDirectory() || into) {
-                copyIntoDirectory(writing, source);
+                unpack(layer, paths, archive.get());
+            } else if (source.isDirectory() || intoDirectory) {
+                copyIntoDirectory(writer, source);
             } else {
-                writing.put(
+                writer.put(
                         destination,
                         source.files(),
                         source.files().find(source.path()).orElseThrow());
@@ -112,21 +112,21 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
         }
     }
 
-    private void copyIntoDirectory(LayerWriter writing, Source source) throws IOException {
-        String to = writing.places().resolveDirectory(manner.destination());
-        writing.ensureDirectory(to);
+    private void copyIntoDirectory(LayerWriter writer, Source source) throws IOException {
+        String to = writer.places().resolveDirectory(manner.destination());
+        writer.ensureDirectory(to);
         String name = source.name();
         for (int end = name.indexOf('/'); end > 0; end = name.indexOf('/', end + 1)) {
-            writing.ensureDirectory(to + "/" + name.substring(0, end));
+            writer.ensureDirectory(to + "/" + name.substring(0, end));
         }
         String root = name.isEmpty() ? to : to + "/" + name;
         if (source.isDirectory()) {
-            writing.ensureDirectory(root);
+            writer.ensureDirectory(root);
         }
-        for (Map.Entry<String, FileSet.IndexedEntry> each :
+        for (Map.Entry<String, FileSet.IndexedEntry> file :
                 source.listFiles(manner.excluded()).entrySet()) {
-            String target = each.getKey().isEmpty() ? root : root + "/" + each.getKey();
-            writing.put(target, source.files(), each.getValue());
+            String target = file.getKey().isEmpty() ? root : root + "/" + file.getKey();
+            writer.put(target, source.files(), file.getValue());
         }
     }
 

@@ -20,7 +20,7 @@ final class CopySources implements AutoCloseable {
     private final Path scratch;
     private final List<CopiedFiles.Source> sources = new ArrayList<>();
     private final List<FileSet> opened = new ArrayList<>();
-    private final List<Path> fetched = new ArrayList<>();
+    private final List<Path> temporaryFiles = new ArrayList<>();
 
     CopySources(Instruction instruction, Path scratch) {
         this.instruction = instruction;
@@ -34,7 +34,7 @@ final class CopySources implements AutoCloseable {
     /// Creates a temporary file, which is deleted when this is closed.
     Path createTemporaryFile() throws IOException {
         Path file = Files.createTempFile(scratch, "fetched-", "");
-        fetched.add(file);
+        temporaryFiles.add(file);
         return file;
     }
 
@@ -45,18 +45,18 @@ final class CopySources implements AutoCloseable {
     }
 
     /// Adds the files that a path or pattern matches. A pattern may match none.
-    void add(FileSet files, String word) throws IOException {
-        List<String> found = files.findMatches(word);
-        if (found.isEmpty() && !Globs.isPattern(word)) {
+    void add(FileSet files, String pattern) throws IOException {
+        List<String> found = files.findMatches(pattern);
+        if (found.isEmpty() && !Globs.isPattern(pattern)) {
             throw new BuildException(
                     "%s failed: file not found in build context or excluded by .dockerignore: stat %s: file does not exist"
-                            .formatted(instruction.keyword(), FileNames.clean(word)));
+                            .formatted(instruction.keyword(), FileNames.clean(pattern)));
         }
         boolean unpacks =
                 instruction.keyword().equals("ADD") && !instruction.flag("unpack").equals("false");
         for (String path : found) {
             String real = files.resolve(path).orElse(path);
-            sources.add(new CopiedFiles.Source(files, real, destinationName(files, word, path, real), unpacks));
+            sources.add(new CopiedFiles.Source(files, real, destinationName(files, pattern, path, real), unpacks));
         }
     }
 
@@ -81,13 +81,13 @@ final class CopySources implements AutoCloseable {
 
     /// Downloads a git repository or a file.
     ///
-    /// @param entrusted provides the client's ssh agent
-    void fetch(String address, Build.SecretProvider entrusted) throws IOException, InterruptedException {
+    /// @param secrets provides the client's ssh agent
+    void fetch(String address, Build.SecretProvider secrets) throws IOException, InterruptedException {
         Optional<Repositories.Address> repository = Repositories.parseAddress(address);
         if (repository.isPresent()) {
             Path archive = createTemporaryFile();
             boolean keepsGitDirectory = instruction.isSet("keep-git-dir");
-            Repositories.fetch(repository.get(), keepsGitDirectory, instruction.flag("checksum"), entrusted, archive);
+            Repositories.fetch(repository.get(), keepsGitDirectory, instruction.flag("checksum"), secrets, archive);
             sources.add(new CopiedFiles.Source(open(archive), "", "", false));
             return;
         }
@@ -109,7 +109,7 @@ final class CopySources implements AutoCloseable {
         for (FileSet files : opened) {
             files.close();
         }
-        for (Path file : fetched) {
+        for (Path file : temporaryFiles) {
             Files.deleteIfExists(file);
         }
     }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /// Source: the Dockerfile reference, "Parser directives". They end at the first other line.
 record Directives(char escape, String check) {
     private static final Pattern DIRECTIVE = Pattern.compile("#\\s*([a-zA-Z][a-zA-Z0-9]*)\\s*=\\s*(.+?)\\s*");
-    private static final Pattern OURS =
+    private static final Pattern SUPPORTED_SYNTAX =
             Pattern.compile("(docker\\.io/)?docker/dockerfile(-upstream)?(:[\\w.-]+)?(@sha256:[0-9a-f]{64})?");
 
     static Directives of(List<String> lines) throws BuildException {
@@ -35,7 +35,7 @@ record Directives(char escape, String check) {
         if (name.equals("escape") && !value.equals("\\") && !value.equals("`")) {
             throw parseError(line, "invalid escape token '%s' does not match ` or \\".formatted(value));
         }
-        if (name.equals("syntax") && !OURS.matcher(value).matches()) {
+        if (name.equals("syntax") && !SUPPORTED_SYNTAX.matcher(value).matches()) {
             throw parseError(
                     line,
                     "syntax %s is not supported: this builder reads Dockerfiles (docker/dockerfile) itself and loads no other frontend"

@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 ///
 /// Source: the Dockerfile reference (docker/dockerfile 1.x). The messages are those of Docker 28.5.
 final class Dockerfile {
-    private static final Set<String> WORDS = Set.of(
+    private static final Set<String> KEYWORDS = Set.of(
             "ADD",
             "ARG",
             "CMD",
@@ -38,17 +38,17 @@ final class Dockerfile {
             "VOLUME",
             "WORKDIR");
     /// Instructions whose arguments may be a JSON list.
-    private static final Set<String> LISTS =
+    private static final Set<String> JSON_FORM_KEYWORDS =
             Set.of("ADD", "CMD", "COPY", "ENTRYPOINT", "HEALTHCHECK", "RUN", "SHELL", "VOLUME");
-    private static final Pattern DOCUMENTED =
+    private static final Pattern HEREDOC_INSTRUCTION =
             Pattern.compile("(ONBUILD\\s+)?(RUN|COPY|ADD)\\s.*", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
     private final List<String> lines;
     private final Directives directives;
     private final List<Instruction> instructions = new ArrayList<>();
-    private final List<Integer> gaps = new ArrayList<>();
+    private final List<Integer> emptyContinuationLines = new ArrayList<>();
     private final TextBudget budget;
-    private int at;
+    private int lineIndex;
 
     private Dockerfile(List<String> lines, Directives directives, TextBudget budget) {
         this.budget = budget;
@@ -65,13 +65,13 @@ final class Dockerfile {
 
     static ParseResult read(String text) throws BuildException {
         var budget = new TextBudget();
-        budget.spend(text.chars().filter(each -> each == '\n').count(), text.length());
+        budget.spend(text.chars().filter(character -> character == '\n').count(), text.length());
         List<String> lines = List.of(text.replaceFirst("^\ufeff", "").split("\r?\n", -1));
         Dockerfile file = new Dockerfile(lines, Directives.of(lines), budget);
-        while (file.at < lines.size()) {
+        while (file.lineIndex < lines.size()) {
             file.parseNextInstruction();
         }
-        return new ParseResult(file.directives, List.copyOf(file.instructions), List.copyOf(file.gaps));
+        return new ParseResult(file.directives, List.copyOf(file.instructions), List.copyOf(file.emptyContinuationLines));
     }
 
     private static boolean isComment(String line) {
@@ -79,12 +79,12 @@ final class Dockerfile {
     }
 
     private void parseNextInstruction() throws BuildException {
-        int first = at + 1;
+        int first = lineIndex + 1;
         StringBuilder open = new StringBuilder();
         boolean goesOn = true;
         boolean gap = false;
-        while (goesOn && at < lines.size()) {
-            String line = lines.get(at++);
+        while (goesOn && lineIndex < lines.size()) {
+            String line = lines.get(lineIndex++);
             if (isComment(line)) {
                 goesOn = !open.isEmpty();
                 continue;
@@ -99,30 +99,30 @@ final class Dockerfile {
             open.append(open.isEmpty() ? line.stripLeading() : line);
         }
         if (gap) {
-            gaps.add(first);
+            emptyContinuationLines.add(first);
         }
         String text = open.toString().strip();
         if (!text.isEmpty()) {
             List<Document> documents = readHereDocuments(text, first);
-            instructions.add(parseInstruction(new Location(first, at, directives.escape()), text, documents, budget));
+            instructions.add(parseInstruction(new Location(first, lineIndex, directives.escape()), text, documents, budget));
         }
     }
 
     private List<Document> readHereDocuments(String text, int first) throws BuildException {
         List<Document> documents = new ArrayList<>();
-        if (!DOCUMENTED.matcher(text).matches()) {
+        if (!HEREDOC_INSTRUCTION.matcher(text).matches()) {
             return documents;
         }
         for (HereDocuments.Marker named : HereDocuments.of(text)) {
             StringBuilder content = new StringBuilder();
-            while (at < lines.size() && !named.isTerminator(lines.get(at))) {
-                content.append(lines.get(at++)).append('\n');
+            while (lineIndex < lines.size() && !named.isTerminator(lines.get(lineIndex))) {
+                content.append(lines.get(lineIndex++)).append('\n');
             }
-            if (at == lines.size()) {
+            if (lineIndex == lines.size()) {
                 throw new BuildException("dockerfile parse error on line %d: unterminated heredoc".formatted(first))
                         .at(new Location(first, first, directives.escape()));
             }
-            at++;
+            lineIndex++;
             documents.add(named.toDocument(content.toString()));
         }
         return documents;
@@ -146,12 +146,12 @@ final class Dockerfile {
         String word = parts[0].toUpperCase(Locale.ROOT);
         String operands = parts.length == 2 ? parts[1].strip() : "";
         Instruction bare = new Instruction(place, text, word, Map.of(), operands, Optional.empty(), documents, budget);
-        if (!WORDS.contains(word)) {
-            throw bare.parseError("unknown instruction: " + parts[0] + Suggestions.of(word, WORDS));
+        if (!KEYWORDS.contains(word)) {
+            throw bare.parseError("unknown instruction: " + parts[0] + Suggestions.of(word, KEYWORDS));
         }
         try {
             Flags flags = Flags.of(word, bare.rest(), place.escape());
-            Optional<List<String>> list = LISTS.contains(word) ? parseJsonArray(flags.rest()) : Optional.empty();
+            Optional<List<String>> list = JSON_FORM_KEYWORDS.contains(word) ? parseJsonArray(flags.rest()) : Optional.empty();
             budget.spend(list.map(List::size).orElse(0), 0);
             Instruction read =
                     new Instruction(place, text, word, flags.values(), flags.rest(), list, documents, budget);

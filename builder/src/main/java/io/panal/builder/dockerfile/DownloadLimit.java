@@ -9,46 +9,46 @@ import java.time.Duration;
 /// Limits the size and duration of one download of a build, because a server could send without end.
 final class DownloadLimit {
     /// The longest time without new bytes.
-    static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
+    static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final long MOST_BYTES = 20L << 30;
-    private static final long LEAST_FREE_BYTES = 1L << 30;
+    private static final long DOWNLOAD_BYTES_MAX = 20L << 30;
+    private static final long FREE_DISK_BYTES_MIN = 1L << 30;
     private static final Duration TIMEOUT = Duration.ofHours(1);
 
     private final String address;
-    private final long mostBytes;
-    private final Duration longest;
+    private final long maxBytes;
+    private final Duration timeout;
     private final Deadline deadline;
 
-    DownloadLimit(String address, long mostBytes, Duration longest) {
+    DownloadLimit(String address, long maxBytes, Duration timeout) {
         this.address = address;
-        this.mostBytes = mostBytes;
-        this.longest = longest;
-        this.deadline = Deadline.after(longest);
+        this.maxBytes = maxBytes;
+        this.timeout = timeout;
+        this.deadline = Deadline.after(timeout);
     }
 
     /// The default limits; the time starts now.
     static DownloadLimit of(String address) {
-        return new DownloadLimit(address, MOST_BYTES, TIMEOUT);
+        return new DownloadLimit(address, DOWNLOAD_BYTES_MAX, TIMEOUT);
     }
 
     /// @param bytes number of bytes so far
     void check(long bytes) throws BuildException {
-        if (bytes > mostBytes) {
+        if (bytes > maxBytes) {
             throw new BuildException(
-                    "%s is too large: a build fetches at most %d MiB".formatted(address, mostBytes >> 20));
+                    "%s is too large: a build fetches at most %d MiB".formatted(address, maxBytes >> 20));
         }
         if (deadline.isOver()) {
             throw new BuildException(
-                    "%s takes too long: a build waits for at most %d s".formatted(address, longest.toSeconds()));
+                    "%s takes too long: a build waits for at most %d s".formatted(address, timeout.toSeconds()));
         }
     }
 
     /// @param file the file or directory to write to
     void checkFreeSpace(Path file) throws IOException {
-        if (Files.getFileStore(file).getUsableSpace() < LEAST_FREE_BYTES) {
+        if (Files.getFileStore(file).getUsableSpace() < FREE_DISK_BYTES_MIN) {
             throw new BuildException("%s does not fit on this host's disk: a build leaves at least %d MiB free"
-                    .formatted(address, LEAST_FREE_BYTES >> 20));
+                    .formatted(address, FREE_DISK_BYTES_MIN >> 20));
         }
     }
 }

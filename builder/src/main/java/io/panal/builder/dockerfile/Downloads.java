@@ -24,10 +24,10 @@ import java.util.Optional;
 /// Downloads files for `ADD`, and contexts.
 final class Downloads {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
-    private static final int MOST_REDIRECTS = 10;
-    private static final int FIRST_REDIRECT = 300;
-    private static final int FIRST_ERROR = 400;
-    private static final long LOOK_AGAIN_BYTES = 16 << 20;
+    private static final int REDIRECTS_MAX = 10;
+    private static final int FIRST_REDIRECT_STATUS = 300;
+    private static final int FIRST_ERROR_STATUS = 400;
+    private static final long DISK_CHECK_INTERVAL_BYTES = 16 << 20;
 
     private Downloads() {}
 
@@ -44,7 +44,7 @@ final class Downloads {
         return fetch(address, checksum, file, DownloadLimit.of(address));
     }
 
-    static Download fetch(String address, String checksum, Path file, DownloadLimit allowance)
+    static Download fetch(String address, String checksum, Path file, DownloadLimit limit)
             throws IOException, InterruptedException {
         URI uri;
         try {
@@ -57,16 +57,16 @@ final class Downloads {
         try (var client = new WebClient(OutboundSettings.ofProcess(), CONNECT_TIMEOUT)) {
             HttpResponse<InputStream> response = sendFollowingRedirects(client, uri, !checksum.isEmpty());
             try (InputStream body = response.body()) {
-                if (response.statusCode() >= FIRST_ERROR) {
+                if (response.statusCode() >= FIRST_ERROR_STATUS) {
                     throw new BuildException(
                             "invalid response status %d of %s".formatted(response.statusCode(), address));
                 }
-                if (response.statusCode() >= FIRST_REDIRECT) {
+                if (response.statusCode() >= FIRST_REDIRECT_STATUS) {
                     throw new BuildException(
                             "%s redirects too often, or from HTTPS to HTTP (status %d): use the file's final address, or ADD --checksum"
                                     .formatted(address, response.statusCode()));
                 }
-                String digest = "sha256:" + write(body, file, allowance);
+                String digest = "sha256:" + write(body, file, limit);
                 if (!checksum.isEmpty() && !checksum.equals(digest)) {
                     throw new BuildException("digest mismatch %s: %s".formatted(digest, checksum));
                 }
@@ -83,23 +83,23 @@ final class Downloads {
     }
 
     /// Follows redirects, but from HTTPS to HTTP only if a checksum protects the content.
-    private static HttpResponse<InputStream> sendFollowingRedirects(WebClient client, URI first, boolean isChecked)
+    private static HttpResponse<InputStream> sendFollowingRedirects(WebClient client, URI first, boolean hasChecksum)
             throws IOException, InterruptedException {
         URI uri = first;
         for (int hop = 0; ; hop++) {
             HttpResponse<InputStream> response = client.send(
                     HttpRequest.newBuilder(uri)
-                            .timeout(DownloadLimit.SILENCE_LIMIT)
+                            .timeout(DownloadLimit.IDLE_TIMEOUT)
                             .build(),
                     WebClient.Trust.SYSTEM,
-                    _ -> new TimedBody(DownloadLimit.SILENCE_LIMIT),
+                    _ -> new TimedBody(DownloadLimit.IDLE_TIMEOUT),
                     () -> false);
             Optional<URI> next = WebClient.redirect(response)
                     .map(uri::resolve)
                     .filter(to -> "https".equals(to.getScheme())
-                            || (isChecked && "http".equals(to.getScheme()))
+                            || (hasChecksum && "http".equals(to.getScheme()))
                             || response.uri().getScheme().equals(to.getScheme()));
-            if (next.isEmpty() || hop == MOST_REDIRECTS) {
+            if (next.isEmpty() || hop == REDIRECTS_MAX) {
                 return response;
             }
             response.body().close();
@@ -108,18 +108,18 @@ final class Downloads {
     }
 
     /// @return the SHA-256 of the bytes
-    static String write(InputStream body, Path file, DownloadLimit allowance) throws IOException {
+    static String write(InputStream body, Path file, DownloadLimit limit) throws IOException {
         MessageDigest hash = Hashes.sha256();
         try (var out = Files.newOutputStream(file)) {
             byte[] piece = new byte[1 << 16];
             long bytes = 0;
             for (int count = body.read(piece); count >= 0; count = body.read(piece)) {
                 // True about once in 16 MiB.
-                if (bytes % LOOK_AGAIN_BYTES < piece.length) {
-                    allowance.checkFreeSpace(file);
+                if (bytes % DISK_CHECK_INTERVAL_BYTES < piece.length) {
+                    limit.checkFreeSpace(file);
                 }
                 bytes += count;
-                allowance.check(bytes);
+                limit.check(bytes);
                 hash.update(piece, 0, count);
                 out.write(piece, 0, count);
             }

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 /// The files of an archive, by path. They are not unpacked, so no path in the archive can lead to a file of the
 /// host.
 final class FileSet implements AutoCloseable {
-    private static final int MOST_LINKS = 40;
+    private static final int SYMLINK_HOPS_MAX = 40;
 
     private final FileChannel channel;
     private final ListBudget budget = new ListBudget();
@@ -68,8 +68,8 @@ final class FileSet implements AutoCloseable {
     /// Removes ignored files from the set.
     void exclude(Globs.Exclusions ignored) {
         files.entrySet()
-                .removeIf(each -> ignored.excludes(each.getKey())
-                        && (each.getValue().entry().kind() != TarEntry.Kind.DIRECTORY || !ignored.hasNegation()));
+                .removeIf(file -> ignored.excludes(file.getKey())
+                        && (file.getValue().entry().kind() != TarEntry.Kind.DIRECTORY || !ignored.hasNegation()));
     }
 
     /// Finds a file by path, and follows links inside the archive.
@@ -83,7 +83,7 @@ final class FileSet implements AutoCloseable {
     }
 
     private Optional<String> resolve(String path, int links) {
-        if (links > MOST_LINKS) {
+        if (links > SYMLINK_HOPS_MAX) {
             return Optional.empty();
         }
         String found = "";
@@ -111,12 +111,12 @@ final class FileSet implements AutoCloseable {
     Map<String, IndexedEntry> listBelow(String directory) {
         String prefix = directory.isEmpty() ? "" : directory + "/";
         Map<String, IndexedEntry> below = new TreeMap<>();
-        for (Map.Entry<String, IndexedEntry> each : files.tailMap(prefix, true).entrySet()) {
-            if (!each.getKey().startsWith(prefix)) {
+        for (Map.Entry<String, IndexedEntry> file : files.tailMap(prefix, true).entrySet()) {
+            if (!file.getKey().startsWith(prefix)) {
                 break;
             }
-            if (each.getKey().length() > prefix.length()) {
-                below.put(each.getKey().substring(prefix.length()), each.getValue());
+            if (file.getKey().length() > prefix.length()) {
+                below.put(file.getKey().substring(prefix.length()), file.getValue());
             }
         }
         return below;
@@ -185,22 +185,22 @@ final class FileSet implements AutoCloseable {
     /// time.
     static final class Slice extends BlockInput {
         private final FileChannel channel;
-        private long at;
+        private long position;
         private final long end;
 
-        Slice(FileChannel channel, long at, long size) {
+        Slice(FileChannel channel, long position, long size) {
             this.channel = channel;
-            this.at = at;
-            this.end = at + size;
+            this.position = position;
+            this.end = position + size;
         }
 
         @Override
         public int read(byte[] bytes, int start, int length) throws IOException {
-            if (at >= end) {
+            if (position >= end) {
                 return -1;
             }
-            int count = channel.read(ByteBuffer.wrap(bytes, start, (int) Math.min(length, end - at)), at);
-            at += Math.max(0, count);
+            int count = channel.read(ByteBuffer.wrap(bytes, start, (int) Math.min(length, end - position)), position);
+            position += Math.max(0, count);
             return count;
         }
     }

@@ -18,7 +18,7 @@ record Flags(Map<String, List<String>> values, String rest) {
         SWITCH
     }
 
-    private static final Map<String, Map<String, Kind>> KNOWN = Map.of(
+    private static final Map<String, Map<String, Kind>> FLAGS_BY_INSTRUCTION = Map.of(
             "FROM",
             Map.of("platform", Kind.TEXT),
             "RUN",
@@ -88,7 +88,7 @@ record Flags(Map<String, List<String>> values, String rest) {
     private static void parseFlag(String word, String flag, Map<String, List<String>> values) throws BuildException {
         String[] parts = flag.substring(2).split("=", 2);
         String name = parts[0];
-        Map<String, Kind> known = KNOWN.getOrDefault(word, Map.of());
+        Map<String, Kind> known = FLAGS_BY_INSTRUCTION.getOrDefault(word, Map.of());
         Kind kind = known.get(name);
         if (kind == null) {
             throw new BuildException("unknown flag: --" + name + Suggestions.of(name, known.keySet()));

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 ///
 /// Source: the Dockerfile reference, "Here-Documents", and POSIX's shell.
 final class HereDocuments {
-    private static final Pattern NAMED = Pattern.compile("[0-9]*<<(-?)([^<]+)");
+    private static final Pattern MARKER = Pattern.compile("[0-9]*<<(-?)([^<]+)");
     private static final Pattern LEADING_TABS = Pattern.compile("(?m)^\t+");
 
     private HereDocuments() {}
@@ -32,7 +32,7 @@ final class HereDocuments {
 
     /// The here-document that a word refers to; empty for any other word.
     static Optional<Marker> parseMarker(String word) throws BuildException {
-        Matcher named = NAMED.matcher(word);
+        Matcher named = MARKER.matcher(word);
         if (!named.matches()) {
             return Optional.empty();
         }

@@ -146,13 +146,13 @@ final class ImageDraft {
 
     /// Adds a step to the image's history.
     ///
-    /// @param by the text that `docker history` shows
+    /// @param createdBy the text that `docker history` shows
     /// @param empty whether it changed no files
-    void addHistoryEntry(String by, String comment, boolean empty, Instant now) {
+    void addHistoryEntry(String createdBy, String comment, boolean empty, Instant now) {
         document.put("created", now.toString());
         ObjectNode step = document.withArrayProperty("history").addObject();
         step.put("created", now.toString());
-        step.put("created_by", by);
+        step.put("created_by", createdBy);
         if (!comment.isEmpty()) {
             step.put("comment", comment);
         }

@@ -17,9 +17,9 @@ final class ImageFiles {
     /// wildcard.
     static void write(TarWriter tar, List<String> requested) throws IOException {
         TreeSet<String> roots = new TreeSet<>();
-        for (String each : requested) {
+        for (String pattern : requested) {
             Path plain = Path.of("/");
-            for (Path part : FileNames.path("/" + each).normalize()) {
+            for (Path part : FileNames.path("/" + pattern).normalize()) {
                 if (part.toString().matches(".*[*?\\[].*")) {
                     break;
                 }

@@ -16,19 +16,19 @@ import java.util.Set;
 /// If `/bin` is a link, a layer must not contain `/bin/x`, because a directory would then replace the link.
 final class ImagePaths {
 
-    private static final int MOST_LINKS = 40;
-    private static final int LONGEST_PATH = 4096;
+    private static final int SYMLINK_HOPS_MAX = 40;
+    private static final int PATH_LENGTH_MAX = 4096;
 
-    private final Set<String> made = new HashSet<>();
+    private final Set<String> createdPaths = new HashSet<>();
 
     /// The files of one directory mostly follow each other.
-    private Path last = Path.of("/");
+    private Path cachedDirectory = Path.of("/");
 
-    private Path lastReal = last;
+    private Path cachedRealPath = cachedDirectory;
 
     /// Whether this is the first call for a path.
     boolean markCreated(String path) {
-        return made.add(path);
+        return createdPaths.add(path);
     }
 
     /// The path after links of its directories were followed, but not the last part.
@@ -45,16 +45,16 @@ final class ImagePaths {
     }
 
     private Path resolveCached(Path directory) throws IOException {
-        if (!directory.equals(last)) {
-            lastReal = resolveSymlinks(directory, 0);
-            last = directory;
+        if (!directory.equals(cachedDirectory)) {
+            cachedRealPath = resolveSymlinks(directory, 0);
+            cachedDirectory = directory;
         }
-        return lastReal;
+        return cachedRealPath;
     }
 
     /// Also follows a link whose target does not exist yet, as Docker does.
     private static Path resolveSymlinks(Path path, int links) throws IOException {
-        if (links > MOST_LINKS || path.toString().length() > LONGEST_PATH) {
+        if (links > SYMLINK_HOPS_MAX || path.toString().length() > PATH_LENGTH_MAX) {
             throw new BuildException("a path in the image is too long, or has too many levels of symbolic links");
         }
         Path done = Path.of("/");

@@ -106,8 +106,8 @@ final class Metadata {
         if (!ExposedPorts.PROTOCOLS.contains(protocol)) {
             throw new BuildException("invalid proto: %s: use tcp, udp or sctp".formatted(protocol));
         }
-        for (int each = range.first(); each <= range.last(); each++) {
-            draft.addToConfigSet("ExposedPorts", budget.spend(each + "/" + protocol));
+        for (int portNumber = range.first(); portNumber <= range.last(); portNumber++) {
+            draft.addToConfigSet("ExposedPorts", budget.spend(portNumber + "/" + protocol));
         }
     }
 
@@ -144,9 +144,9 @@ final class Metadata {
     }
 
     private static String formatPairs(Map<String, String> pairs) {
-        StringBuilder shown = new StringBuilder();
-        pairs.forEach((key, value) -> shown.append(" %s=%s".formatted(key, value)));
-        return shown.toString();
+        StringBuilder text = new StringBuilder();
+        pairs.forEach((key, value) -> text.append(" %s=%s".formatted(key, value)));
+        return text.toString();
     }
 
     private static String formatQuotedList(List<String> words) {

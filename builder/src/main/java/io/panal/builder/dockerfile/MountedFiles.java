@@ -17,7 +17,7 @@ final class MountedFiles implements AutoCloseable {
     private final StepImages images;
     private final Path scratch;
     private final FileSet context;
-    private final Map<String, Path> known = new HashMap<>();
+    private final Map<String, Path> extractedByKey = new HashMap<>();
 
     MountedFiles(StepImages images, Path scratch, FileSet context) {
         this.images = images;
@@ -35,8 +35,8 @@ final class MountedFiles implements AutoCloseable {
     /// Unpacks a file or directory of an archive.
     synchronized Path extractFromArchive(Path archive, String path, boolean shared) throws IOException {
         String key = archive + "\n" + FileNames.clean(path);
-        if (shared && known.containsKey(key)) {
-            return known.get(key);
+        if (shared && extractedByKey.containsKey(key)) {
+            return extractedByKey.get(key);
         }
         try (FileSet files = FileSet.open(archive)) {
             return extract(files, key, path, shared, false);
@@ -46,8 +46,8 @@ final class MountedFiles implements AutoCloseable {
     /// Unpacks a file or directory of an image.
     synchronized Path extractFromImage(StoredImage image, String path, boolean shared) throws IOException {
         String key = image.digest() + "\n" + FileNames.clean(path);
-        if (shared && known.containsKey(key)) {
-            return known.get(key);
+        if (shared && extractedByKey.containsKey(key)) {
+            return extractedByKey.get(key);
         }
         Path archive = Files.createTempFile(scratch, "mounted-", ".tar");
         try {
@@ -88,7 +88,7 @@ final class MountedFiles implements AutoCloseable {
             if (source instanceof Builder.Source.Image(StoredImage image)) {
                 images.exportFiles(image, List.of(path), archive);
             }
-            Path from = source instanceof Builder.Source.Archive(Path given) ? given : archive;
+            Path from = source instanceof Builder.Source.Archive(Path sourceArchive) ? sourceArchive : archive;
             try (FileSet files = FileSet.open(from)) {
                 UnpackedFiles.write(files, path, directory, true);
             }
@@ -99,18 +99,18 @@ final class MountedFiles implements AutoCloseable {
 
     private Path extract(FileSet files, String key, String path, boolean shared, boolean keepsOwners)
             throws IOException {
-        if (shared && known.containsKey(key)) {
-            return known.get(key);
+        if (shared && extractedByKey.containsKey(key)) {
+            return extractedByKey.get(key);
         }
         Path place = Files.createTempDirectory(scratch, "mounted-");
-        known.put(shared ? key : place.toString(), place.resolve("files"));
+        extractedByKey.put(shared ? key : place.toString(), place.resolve("files"));
         UnpackedFiles.write(files, path, place.resolve("files"), keepsOwners);
         return place.resolve("files");
     }
 
     @Override
     public synchronized void close() throws IOException {
-        for (Path files : known.values()) {
+        for (Path files : extractedByKey.values()) {
             FileTrees.delete(files.resolveSibling(""));
         }
     }

@@ -55,8 +55,8 @@ record Permissions(String requested) {
         int classes =
                 (who.contains("u") ? 04700 : 0) | (who.contains("g") ? 02070 : 0) | (who.contains("o") ? 01007 : 0);
         int bits = 0;
-        for (char each : clause.group(3).toCharArray()) {
-            bits |= switch (each) {
+        for (char letter : clause.group(3).toCharArray()) {
+            bits |= switch (letter) {
                 case 'r' -> 0444;
                 case 'w' -> 0222;
                 case 'x' -> EXECUTABLE;

@@ -33,13 +33,13 @@ public final class RemoteContexts {
         return Repositories.parseAddress(address.replaceFirst("^(github\\.com/[^#]+?)(\\.git)?(#|$)", "https://$1.git$3"));
     }
 
-    /// @param lent the client's ssh agent and tokens, for private repositories
+    /// @param secrets the client's ssh agent and tokens, for private repositories
     /// @param archive receives the files, uncompressed
-    public static void fetch(Request request, Build.SecretProvider lent, Path archive)
+    public static void fetch(Request request, Build.SecretProvider secrets, Path archive)
             throws IOException, InterruptedException {
         Optional<Repositories.Address> repository = repository(request.address());
         if (repository.isPresent()) {
-            Repositories.fetch(repository.get(), request.keepsHistory(), "", lent, archive);
+            Repositories.fetch(repository.get(), request.keepsHistory(), "", secrets, archive);
             return;
         }
         if (!Downloads.isHttpUrl(request.address())) {

@@ -29,9 +29,9 @@ final class Repositories {
             Pattern.compile("((?:git|ssh)://[^#]+|git@[^#:]+:[^#]+|https?://[^#?]+\\.git)(?:#([^:]*)(?::(.*))?)?");
     private static final Pattern SERVER = Pattern.compile("(https?://)(?:[^/@]*@)?([^/]+)/");
     /// The words of curl with GnuTLS and with OpenSSL.
-    private static final Pattern UNVERIFIED = Pattern.compile("verification failed|SSL certificate problem");
+    private static final Pattern CERTIFICATE_ERROR = Pattern.compile("verification failed|SSL certificate problem");
 
-    private static final int LONGEST_TEXT = 2000;
+    private static final int OUTPUT_BYTES_MAX = 2000;
 
     private Repositories() {}
 
@@ -64,13 +64,13 @@ final class Repositories {
     ///
     /// @param keepsHistory whether to include `.git`
     /// @param commit the expected commit; empty to accept any
-    /// @param lent provides the keys for ssh, or a token; the host's own keys are never used
-    static void fetch(Address address, boolean keepsHistory, String commit, Build.SecretProvider lent, Path archive)
+    /// @param secrets provides the keys for ssh, or a token; the host's own keys are never used
+    static void fetch(Address address, boolean keepsHistory, String commit, Build.SecretProvider secrets, Path archive)
             throws IOException, InterruptedException {
         Path place = Files.createTempDirectory(archive.getParent(), "repository-");
         try {
             Path clone = Files.createDirectory(place.resolve("files"));
-            Git git = new Git(place, clone, credentials(address, lent), DownloadLimit.of(address.withoutLogin()));
+            Git git = new Git(place, clone, credentials(address, secrets), DownloadLimit.of(address.withoutLogin()));
             String requested = address.reference().isEmpty() ? "HEAD" : address.reference();
             if (requested.startsWith("-")) {
                 throw new BuildException("invalid reference of git: " + requested);
@@ -108,9 +108,9 @@ final class Repositories {
     /// The variables that give git the client's agent, or its login or token for this server alone.
     ///
     /// Source: Docker's manual, "Git authentication for remote contexts".
-    private static Map<String, String> credentials(Address address, Build.SecretProvider lent) throws IOException {
+    private static Map<String, String> credentials(Address address, Build.SecretProvider secrets) throws IOException {
         if (address.isSsh()) {
-            return lent.agent("default")
+            return secrets.agent("default")
                     .map(socket -> Map.of("SSH_AUTH_SOCK", socket.toString()))
                     .orElse(Map.of());
         }
@@ -127,9 +127,9 @@ final class Repositories {
                 "GIT_CONFIG_VALUE_0",
                 site));
         for (String suffix : List.of("." + server.group(2), "")) {
-            Optional<String> header = readSecret(lent, "GIT_AUTH_HEADER" + suffix);
+            Optional<String> header = readSecret(secrets, "GIT_AUTH_HEADER" + suffix);
             if (header.isEmpty()) {
-                header = readSecret(lent, "GIT_AUTH_TOKEN" + suffix)
+                header = readSecret(secrets, "GIT_AUTH_TOKEN" + suffix)
                         .map(token -> ("x-access-token:" + token).getBytes(StandardCharsets.UTF_8))
                         .map(login -> "basic " + Base64.getEncoder().encodeToString(login));
             }
@@ -143,8 +143,8 @@ final class Repositories {
         return variables;
     }
 
-    private static Optional<String> readSecret(Build.SecretProvider lent, String secret) throws IOException {
-        return lent.secret(secret).map(bytes -> new String(bytes, StandardCharsets.UTF_8).replaceAll("\\p{Cntrl}", ""));
+    private static Optional<String> readSecret(Build.SecretProvider secrets, String secret) throws IOException {
+        return secrets.secret(secret).map(bytes -> new String(bytes, StandardCharsets.UTF_8).replaceAll("\\p{Cntrl}", ""));
     }
 
     private static void write(Path clone, String directory, Path archive) throws IOException {
@@ -177,14 +177,14 @@ final class Repositories {
                     "-c",
                     "http.lowSpeedLimit=1",
                     "-c",
-                    "http.lowSpeedTime=" + DownloadLimit.SILENCE_LIMIT.toSeconds()));
+                    "http.lowSpeedTime=" + DownloadLimit.IDLE_TIMEOUT.toSeconds()));
             command.addAll(List.of(words));
-            Path printed = home.resolve("printed");
-            Path complaints = home.resolve("complaints");
+            Path stdout = home.resolve("printed");
+            Path stderr = home.resolve("complaints");
             ProcessBuilder builder = new ProcessBuilder(command)
                     .directory(files.toFile())
-                    .redirectOutput(printed.toFile())
-                    .redirectError(complaints.toFile());
+                    .redirectOutput(stdout.toFile())
+                    .redirectError(stderr.toFile());
             Map<String, String> environment = builder.environment();
             environment.keySet().removeAll(Set.of("SSH_AUTH_SOCK", "XDG_CONFIG_HOME"));
             environment.putAll(OutboundSettings.ofProcess().variables());
@@ -213,13 +213,13 @@ final class Repositories {
                     limit.checkFreeSpace(files);
                 }
                 if (process.exitValue() != 0) {
-                    String said = readTruncated(complaints);
-                    String advice = UNVERIFIED.matcher(said).find()
-                            ? "; if the server has a private CA, put its PEM certificate " + TlsFailures.SYSTEM
+                    String errorOutput = readTruncated(stderr);
+                    String advice = CERTIFICATE_ERROR.matcher(errorOutput).find()
+                            ? "; if the server has a private CA, put its PEM certificate " + TlsFailures.SYSTEM_TRUST_ADVICE
                             : "";
-                    throw new BuildException("git %s failed: %s%s".formatted(words[0], said, advice));
+                    throw new BuildException("git %s failed: %s%s".formatted(words[0], errorOutput, advice));
                 }
-                return readTruncated(printed);
+                return readTruncated(stdout);
             } finally {
                 // git's child processes for the connection would otherwise continue.
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -229,7 +229,7 @@ final class Repositories {
 
         private static String readTruncated(Path file) throws IOException {
             try (InputStream in = Files.newInputStream(file)) {
-                return new String(in.readNBytes(LONGEST_TEXT), StandardCharsets.UTF_8).strip();
+                return new String(in.readNBytes(OUTPUT_BYTES_MAX), StandardCharsets.UTF_8).strip();
             }
         }
     }

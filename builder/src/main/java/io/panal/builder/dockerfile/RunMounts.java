@@ -13,10 +13,10 @@ import java.util.Set;
 ///
 /// Source: the Dockerfile reference, "RUN --mount". The messages are those of Docker 28.5.
 final class RunMounts {
-    private static final Map<String, String> SHORT =
+    private static final Map<String, String> FIELD_ALIASES =
             Map.of("src", "source", "dst", "target", "destination", "target", "ro", "readonly", "rw", "readwrite");
     private static final Set<String> SWITCHES = Set.of("readonly", "readwrite", "required");
-    private static final Map<String, Set<String>> KNOWN = Map.of(
+    private static final Map<String, Set<String>> FIELDS_BY_TYPE = Map.of(
             "bind", Set.of("type", "from", "source", "target", "readonly", "readwrite"),
             "cache",
                     Set.of(
@@ -47,9 +47,9 @@ final class RunMounts {
             return Booleans.isTrue(field(name));
         }
 
-        /// @param mode octal digits, for mounts without `mode`
-        Build.Access access(String mode) throws BuildException {
-            String digits = field("mode").isEmpty() ? mode : field("mode");
+        /// @param defaultMode octal digits, for mounts without `defaultMode`
+        Build.Access access(String defaultMode) throws BuildException {
+            String digits = field("mode").isEmpty() ? defaultMode : field("mode");
             if (!digits.matches("0*[0-7]{1,4}")) {
                 throw new BuildException("invalid value %s for mode: it must be octal digits".formatted(digits));
             }
@@ -66,8 +66,8 @@ final class RunMounts {
         /// The absolute path of the mount.
         ///
         /// @param directory the command's working directory
-        String target(String directory, String otherwise) throws BuildException {
-            String requested = field("target").isEmpty() ? otherwise : field("target");
+        String target(String directory, String defaultTarget) throws BuildException {
+            String requested = field("target").isEmpty() ? defaultTarget : field("target");
             Path target = Path.of(directory.isEmpty() ? "/" : directory)
                     .resolve(requested)
                     .normalize();
@@ -81,8 +81,8 @@ final class RunMounts {
     /// Finds errors that do not depend on variables.
     static void check(Instruction instruction) throws BuildException {
         for (String text : instruction.flags().getOrDefault("mount", List.of())) {
-            MountSpec wish = parse(text);
-            if (wish.field("from").contains("$")) {
+            MountSpec spec = parse(text);
+            if (spec.field("from").contains("$")) {
                 throw new BuildException(
                         "variable expansion is not supported for --mount=from, define a new stage with FROM using ARG from global scope as a workaround");
             }
@@ -112,23 +112,23 @@ final class RunMounts {
     }
 
     static List<MountSpec> parseAndExpand(Instruction instruction, Map<String, String> variables) throws BuildException {
-        List<MountSpec> wishes = new ArrayList<>();
+        List<MountSpec> specs = new ArrayList<>();
         for (String text : instruction.flags().getOrDefault("mount", List.of())) {
-            Map<String, String> filled = new LinkedHashMap<>();
-            MountSpec wish = parse(text);
-            for (Map.Entry<String, String> field : wish.fields().entrySet()) {
-                filled.put(field.getKey(), instruction.expand(field.getValue(), variables));
+            Map<String, String> expanded = new LinkedHashMap<>();
+            MountSpec spec = parse(text);
+            for (Map.Entry<String, String> field : spec.fields().entrySet()) {
+                expanded.put(field.getKey(), instruction.expand(field.getValue(), variables));
             }
-            wishes.add(new MountSpec(wish.type(), filled));
+            specs.add(new MountSpec(spec.type(), expanded));
         }
-        return wishes;
+        return specs;
     }
 
     private static MountSpec parse(String text) throws BuildException {
         Map<String, String> fields = new LinkedHashMap<>();
         for (String pair : text.split(",", -1)) {
             String[] parts = pair.split("=", 2);
-            String name = SHORT.getOrDefault(parts[0], parts[0]);
+            String name = FIELD_ALIASES.getOrDefault(parts[0], parts[0]);
             boolean alone = parts.length == 1;
             if (alone && !SWITCHES.contains(name)) {
                 throw new BuildException("invalid field '%s' must be a key=value pair".formatted(pair));
@@ -139,7 +139,7 @@ final class RunMounts {
             fields.put(name, alone ? "true" : parts[1]);
         }
         String type = fields.getOrDefault("type", "bind");
-        Set<String> known = KNOWN.get(type);
+        Set<String> known = FIELDS_BY_TYPE.get(type);
         if (known == null) {
             throw new BuildException("unsupported mount type \"%s\"".formatted(type));
         }

@@ -23,10 +23,10 @@ final class Stage {
     private static final String USING_CACHE = " ---> Using cache";
 
     /// The key of the image with a stage's last settings, which belongs to no step of its own.
-    private static final List<String> END = List.of("end");
+    private static final List<String> FINAL_CACHE_KEY = List.of("end");
 
     private final Builder builder;
-    private final BuildPlan.StagePlan part;
+    private final BuildPlan.StagePlan stagePlan;
     private final StepNumbers numbers;
     private final FileSet context;
     private final BuildVariables scope;
@@ -34,16 +34,16 @@ final class Stage {
     private final StageCommands commands;
     private Optional<StoredImage> image = Optional.empty();
     private ImageDraft draft = ImageDraft.scratch();
-    private List<String> settings = new ArrayList<>();
-    private int number;
-    private int place;
-    private Optional<Build.Step> told = Optional.empty();
+    private List<String> pendingSettings = new ArrayList<>();
+    private int nextStepNumber;
+    private int fileStepNumber;
+    private Optional<Build.Step> currentStep = Optional.empty();
     private boolean isCached;
-    private boolean isSetting;
+    private boolean isMetadataStep;
 
     /// Steps without files that have not been reported as ended: only the next image shows whether they were
     /// cached.
-    private final List<Build.Step> undecided = new ArrayList<>();
+    private final List<Build.Step> pendingSteps = new ArrayList<>();
 
     /// @param first number of the stage's first step in the whole build
     record StepNumbers(int first, int total) {}
@@ -53,23 +53,23 @@ final class Stage {
     /// @param settings instructions that are in `draft`, but not yet in the image
     record Result(Optional<StoredImage> image, ImageDraft draft, List<String> settings) {}
 
-    Stage(Builder builder, BuildPlan.StagePlan part, StepNumbers numbers, FileSet context, MountedFiles mounted) {
+    Stage(Builder builder, BuildPlan.StagePlan stagePlan, StepNumbers numbers, FileSet context, MountedFiles mounted) {
         this.builder = builder;
-        this.part = part;
+        this.stagePlan = stagePlan;
         this.numbers = numbers;
-        this.number = numbers.first();
+        this.nextStepNumber = numbers.first();
         this.context = context;
         this.scope = new BuildVariables(
                 builder.build().options().arguments(), builder.plan().arguments(), history());
-        this.commands = new StageCommands(builder, part.index(), mounted);
+        this.commands = new StageCommands(builder, stagePlan.index(), mounted);
     }
 
     Result run() throws IOException, InterruptedException {
-        runStep(part.from(), this::executeFrom);
-        for (Instruction each : part.steps()) {
-            runStep(each, () -> execute(each));
+        runStep(stagePlan.from(), this::executeFrom);
+        for (Instruction instruction : stagePlan.steps()) {
+            runStep(instruction, () -> execute(instruction));
         }
-        if (part.index() == builder.plan().target()) {
+        if (stagePlan.index() == builder.plan().target()) {
             Map<String, String> labels = builder.build().options().labels();
             if (!labels.isEmpty()) {
                 StringBuilder line = new StringBuilder("LABEL");
@@ -82,34 +82,34 @@ final class Stage {
             // As with BuildKit, the image is for the requested platform even if its last stage is not.
             BuildPlatform.parse(builder.build().options().platform()).ifPresent(this::setPlatform);
         }
-        if (part.index() == builder.plan().target() || history() == BuildHistory.CLASSIC) {
+        if (stagePlan.index() == builder.plan().target() || history() == BuildHistory.CLASSIC) {
             finish();
         }
         completePendingSteps(false);
-        return new Result(image, draft, List.copyOf(settings));
+        return new Result(image, draft, List.copyOf(pendingSettings));
     }
 
     private interface StepAction {
         void run() throws IOException, InterruptedException;
     }
 
-    private void runStep(Instruction instruction, StepAction work) throws IOException, InterruptedException {
+    private void runStep(Instruction instruction, StepAction action) throws IOException, InterruptedException {
         boolean makesFiles = instruction.keyword().equals("FROM") || BuildPlan.StagePlan.makesFiles(instruction);
-        place += makesFiles ? 1 : 0;
+        fileStepNumber += makesFiles ? 1 : 0;
         Build.Step step = builder.listener()
                 .onStepStarted(new Build.Heading(
-                        part.name(),
-                        number++,
+                        stagePlan.name(),
+                        nextStepNumber++,
                         numbers.total(),
                         instruction.text(),
-                        new Build.StagePosition(makesFiles ? place : 0, part.fileStepCount())));
-        told = Optional.of(step);
+                        new Build.StagePosition(makesFiles ? fileStepNumber : 0, stagePlan.fileStepCount())));
+        currentStep = Optional.of(step);
         isCached = false;
-        isSetting = false;
+        isMetadataStep = false;
         try {
-            work.run();
-            if (isSetting && !makesFiles) {
-                undecided.add(step);
+            action.run();
+            if (isMetadataStep && !makesFiles) {
+                pendingSteps.add(step);
             } else {
                 completePendingSteps(false);
                 step.onCompleted(isCached);
@@ -131,51 +131,51 @@ final class Stage {
     }
 
     private void completePendingSteps(boolean cached) {
-        for (Build.Step step : undecided) {
+        for (Build.Step step : pendingSteps) {
             if (cached) {
                 step.note(USING_CACHE);
             }
             step.onCompleted(cached);
         }
-        undecided.clear();
+        pendingSteps.clear();
     }
 
     private void reportStatus(String line) {
-        told.ifPresent(step -> step.note(line));
+        currentStep.ifPresent(step -> step.note(line));
     }
 
     /// Finds the image or stage that this one begins with, and runs its triggers.
     private void executeFrom() throws IOException, InterruptedException {
-        Optional<Build.Context> replaced = builder.findNamedContext(part.base());
+        Optional<Build.Context> replaced = builder.findNamedContext(stagePlan.base());
         Optional<BuildPlan.StagePlan> stage =
-                replaced.isPresent() ? Optional.empty() : builder.plan().baseStage(part);
+                replaced.isPresent() ? Optional.empty() : builder.plan().baseStage(stagePlan);
         if (stage.isPresent()) {
             Result made = builder.awaitStage(stage.get().index());
             image = made.image();
             draft = made.draft().copy();
-            settings = new ArrayList<>(made.settings());
+            pendingSettings = new ArrayList<>(made.settings());
         } else if (replaced.isPresent() && replaced.get() instanceof Build.Context.Files) {
-            part.platform().ifPresent(this::setPlatform);
-            executeCopy(Dockerfile.parseInstruction("COPY --from=%s / /".formatted(part.base())));
-        } else if (!part.base().equals("scratch")) {
+            stagePlan.platform().ifPresent(this::setPlatform);
+            executeCopy(Dockerfile.parseInstruction("COPY --from=%s / /".formatted(stagePlan.base())));
+        } else if (!stagePlan.base().equals("scratch")) {
             String name = replaced.isPresent() && replaced.get() instanceof Build.Context.Image(String other)
                     ? other
-                    : part.base();
-            image = Optional.of(builder.environment().bases().image(name, part.platform()));
+                    : stagePlan.base();
+            image = Optional.of(builder.environment().bases().image(name, stagePlan.platform()));
             draft = ImageDraft.of(builder.environment().containers().images(), image.orElseThrow());
         } else {
-            part.platform().ifPresent(this::setPlatform);
+            stagePlan.platform().ifPresent(this::setPlatform);
         }
         reportStatus(" ---> " + image.map(Builder::shortId).orElse(""));
-        part.from().budget().spend(draft.document());
+        stagePlan.from().budget().spend(draft.document());
         List<String> triggers = draft.takeTriggers();
         if (!triggers.isEmpty()) {
             // This text distinguishes the next step from the same step on the image with its triggers.
-            settings.add("triggers taken");
+            pendingSettings.add("triggers taken");
             reportStatus("# Executing %d build trigger%s".formatted(triggers.size(), triggers.size() == 1 ? "" : "s"));
         }
         for (String trigger : triggers) {
-            execute(Dockerfile.parseInstruction(trigger, part.from().budget()));
+            execute(Dockerfile.parseInstruction(trigger, stagePlan.from().budget()));
         }
     }
 
@@ -185,7 +185,7 @@ final class Stage {
         if (!requested.equals(imagePlatform)
                 && !requested.equals(new Platform(imagePlatform.os(), imagePlatform.architecture(), ""))) {
             draft.setPlatform(requested);
-            settings.add("platform " + requested);
+            pendingSettings.add("platform " + requested);
         }
     }
 
@@ -212,10 +212,10 @@ final class Stage {
         return builder.build().options().history();
     }
 
-    /// @param by the text that `docker history` shows
+    /// @param createdBy the text that `docker history` shows
     /// @param empty whether the step changed no files
-    private void addHistoryEntry(String by, boolean empty) throws BuildException {
-        draft.addHistoryEntry(part.from().budget().spend(by), history().comment(), empty, now());
+    private void addHistoryEntry(String createdBy, boolean empty) throws BuildException {
+        draft.addHistoryEntry(stagePlan.from().budget().spend(createdBy), history().comment(), empty, now());
     }
 
     private Map<String, String> variables() {
@@ -233,14 +233,14 @@ final class Stage {
     /// Records a step that changes no files.
     private void recordMetadataStep(String text) throws IOException {
         addHistoryEntry(history().formatSetting(text), true);
-        settings.add(text);
-        isSetting = true;
+        pendingSettings.add(text);
+        isMetadataStep = true;
     }
 
     /// Creates an image with the collected instructions.
     private void finish() throws IOException, InterruptedException {
-        if (!settings.isEmpty()) {
-            reuseOrCreateImage(END, name -> builder.images().createWithConfiguration(image, draft, name));
+        if (!pendingSettings.isEmpty()) {
+            reuseOrCreateImage(FINAL_CACHE_KEY, name -> builder.images().createWithConfiguration(image, draft, name));
         }
     }
 
@@ -271,38 +271,38 @@ final class Stage {
     /// Uses the cached image of a step, or creates it.
     ///
     /// @param keys each identifies the step; the one that is computed fastest comes first
-    private void reuseOrCreateImage(List<String> keys, ImageFactory making) throws IOException, InterruptedException {
+    private void reuseOrCreateImage(List<String> keys, ImageFactory factory) throws IOException, InterruptedException {
         List<String> names =
-                keys.stream().map(key -> StepImages.cacheName(image, settings, key)).toList();
-        Optional<StoredImage> made = findCached(names);
-        completePendingSteps(made.isPresent());
-        if (made.isEmpty()) {
+                keys.stream().map(key -> StepImages.cacheName(image, pendingSettings, key)).toList();
+        Optional<StoredImage> stepImage = findCached(names);
+        completePendingSteps(stepImage.isPresent());
+        if (stepImage.isEmpty()) {
             builder.stepPermits().acquire();
             try {
-                made = Optional.of(making.create(ImageStore.BUILD_RESULT + UUID.randomUUID()));
+                stepImage = Optional.of(factory.create(ImageStore.BUILD_RESULT + UUID.randomUUID()));
             } finally {
                 builder.stepPermits().release();
             }
         } else {
             isCached = true;
-            if (!keys.equals(END)) {
+            if (!keys.equals(FINAL_CACHE_KEY)) {
                 reportStatus(USING_CACHE);
             }
         }
         for (String name : names) {
-            if (!made.get().names().contains(name)) {
-                builder.images().tag(made.get(), name);
+            if (!stepImage.get().names().contains(name)) {
+                builder.images().tag(stepImage.get(), name);
             }
         }
-        image = made;
+        image = stepImage;
         draft = ImageDraft.of(builder.environment().containers().images(), image.orElseThrow());
-        settings = new ArrayList<>();
-        reportStatus(" ---> " + Builder.shortId(made.get()));
+        pendingSettings = new ArrayList<>();
+        reportStatus(" ---> " + Builder.shortId(stepImage.get()));
     }
 
     private Optional<StoredImage> findCached(List<String> names) throws IOException {
         Build.Options options = builder.build().options();
-        if (options.cached() && !options.noCacheStages().contains(part.name())) {
+        if (options.cached() && !options.noCacheStages().contains(stagePlan.name())) {
             for (String name : names) {
                 Optional<StoredImage> known = builder.images().find(name);
                 if (known.isPresent()) {
@@ -320,7 +320,7 @@ final class Stage {
             reuseOrCreateImage(List.of(prepared.cacheKey()), name -> {
                 Build.Command command = prepared.command(base.stableName());
                 List<String> stubs = builder.images().findMissingMountPoints(base, command.mounts());
-                return builder.environment().runner().run(command, told.orElseThrow(), container -> {
+                return builder.environment().runner().run(command, currentStep.orElseThrow(), container -> {
                     builder.images().removeMountPoints(container, stubs);
                     return builder.images().createFromContainer(image, draft, name, container);
                 });
@@ -341,10 +341,10 @@ final class Stage {
 
     private void executeCopy(Instruction instruction) throws IOException, InterruptedException {
         var variables = variables();
-        try (StageCopies copies = new StageCopies(builder, part.index(), context, instruction, variables)) {
+        try (StageCopies copies = new StageCopies(builder, stagePlan.index(), context, instruction, variables)) {
             Optional<String> quick = copies.quickKey();
             if (quick.isPresent()) {
-                Optional<StoredImage> known = findCached(List.of(StepImages.cacheName(image, settings, quick.get())));
+                Optional<StoredImage> known = findCached(List.of(StepImages.cacheName(image, pendingSettings, quick.get())));
                 if (known.isPresent()) {
                     reuseOrCreateImage(List.of(quick.get()), _ -> known.get());
                     return;

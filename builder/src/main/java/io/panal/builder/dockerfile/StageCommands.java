@@ -15,8 +15,8 @@ import java.util.Optional;
 
 /// Creates the command for each `RUN` of a stage: arguments, variables and mounts.
 final class StageCommands {
-    private static final String SCRIPTS = "/dev/pipes/";
-    private static final String AGENT = "/run/buildkit/ssh_agent.";
+    private static final String SCRIPT_DIRECTORY = "/dev/pipes/";
+    private static final String AGENT_SOCKET_PREFIX = "/run/buildkit/ssh_agent.";
 
     private final Builder builder;
     private final int stage;
@@ -43,21 +43,21 @@ final class StageCommands {
     final class PreparedCommand implements AutoCloseable {
         private final Instruction instruction;
         private final ImageDraft draft;
-        private final CommandParts words;
+        private final CommandParts parts;
         private final List<String> environment;
         private final List<String> proxies;
 
-        private PreparedCommand(Instruction instruction, ImageDraft draft, CommandParts words, BuildVariables scope) {
+        private PreparedCommand(Instruction instruction, ImageDraft draft, CommandParts parts, BuildVariables scope) {
             this.instruction = instruction;
             this.draft = draft.copy();
-            this.words = words;
+            this.parts = parts;
             this.environment = scope.declaredPairs();
             this.proxies = scope.proxies(draft.environment());
         }
 
         /// The text for `docker history`. It contains no mounts, and therefore no secrets.
         String historyText() {
-            return words.historyPrefix() + String.join(" ", words.words());
+            return parts.historyPrefix() + String.join(" ", parts.words());
         }
 
         /// Identifies the command for the cache. The content of secrets and cache mounts does not count.
@@ -66,7 +66,7 @@ final class StageCommands {
             instruction.documents().forEach(document -> key.append('\n').append(document.text()));
             key.append("\n").append(instruction.flags());
             volumes().forEach(volume -> key.append("\nvolume ").append(volume));
-            for (MountRequest mount : words.mounts()) {
+            for (MountRequest mount : parts.mounts()) {
                 if (mount.spec().type().equals("bind")) {
                     key.append('\n').append(fingerprint(mount));
                 }
@@ -91,15 +91,15 @@ final class StageCommands {
             all.addAll(environment);
             all.addAll(proxies);
             List<Build.Mount> mounts = new ArrayList<>();
-            for (MountRequest mount : words.mounts()) {
+            for (MountRequest mount : parts.mounts()) {
                 mounts.addAll(prepareMount(mount, draft.configString("WorkingDir"), all));
             }
-            words.script()
+            parts.script()
                     .ifPresent(file ->
-                            mounts.add(new Build.Mount.Files(file, words.words().getLast(), true)));
+                            mounts.add(new Build.Mount.Files(file, parts.words().getLast(), true)));
             return new Build.Command(
                     image,
-                    words.words(),
+                    parts.words(),
                     all,
                     draft.configString("WorkingDir"),
                     draft.configString("User"),
@@ -115,8 +115,8 @@ final class StageCommands {
 
         @Override
         public void close() throws IOException {
-            if (words.script().isPresent()) {
-                Files.deleteIfExists(words.script().get());
+            if (parts.script().isPresent()) {
+                Files.deleteIfExists(parts.script().get());
             }
         }
     }
@@ -125,13 +125,13 @@ final class StageCommands {
             throws IOException, InterruptedException {
         Map<String, String> variables = scope.variables(draft.environment());
         List<MountRequest> mounts = new ArrayList<>();
-        for (RunMounts.MountSpec wish : RunMounts.parseAndExpand(instruction, variables)) {
-            String from = wish.field("from");
+        for (RunMounts.MountSpec spec : RunMounts.parseAndExpand(instruction, variables)) {
+            String from = spec.field("from");
             mounts.add(new MountRequest(
-                    wish, from.isEmpty() ? Optional.empty() : Optional.of(builder.resolveSource(from, stage))));
+                    spec, from.isEmpty() ? Optional.empty() : Optional.of(builder.resolveSource(from, stage))));
         }
         List<String> declared = scope.declaredPairs();
-        String known = declared.isEmpty() ? "" : "|%d %s ".formatted(declared.size(), String.join(" ", declared));
+        String historyPrefix = declared.isEmpty() ? "" : "|%d %s ".formatted(declared.size(), String.join(" ", declared));
         List<String> words = new ArrayList<>(Metadata.commandArguments(instruction, draft));
         Optional<Path> script = Optional.empty();
         List<Instruction.Document> documents = instruction.documents();
@@ -140,16 +140,16 @@ final class StageCommands {
             Instruction.Document first = documents.getFirst();
             if (alone && first.text().startsWith("#!")) {
                 script = Optional.of(writeScript(first.text()));
-                words.set(words.size() - 1, SCRIPTS + first.name().replace('/', '_'));
+                words.set(words.size() - 1, SCRIPT_DIRECTORY + first.name().replace('/', '_'));
             } else if (alone) {
                 words.set(words.size() - 1, first.text());
             } else {
                 StringBuilder all = new StringBuilder(instruction.rest());
-                documents.forEach(each -> all.append('\n').append(each.text()).append(each.name()));
+                documents.forEach(document -> all.append('\n').append(document.text()).append(document.name()));
                 words.set(words.size() - 1, all.toString());
             }
         }
-        return new PreparedCommand(instruction, draft, new CommandParts(words, known, script, mounts), scope);
+        return new PreparedCommand(instruction, draft, new CommandParts(words, historyPrefix, script, mounts), scope);
     }
 
     private Path writeScript(String text) throws IOException {
@@ -161,46 +161,46 @@ final class StageCommands {
     /// @param environment receives the variables that the mount needs
     private List<Build.Mount> prepareMount(MountRequest requested, String directory, List<String> environment)
             throws IOException {
-        RunMounts.MountSpec wish = requested.spec();
-        return switch (wish.type()) {
-            case "tmpfs" -> List.of(new Build.Mount.Tmpfs(wish.target(directory, ""), parseTmpfsSize(wish.field("size"))));
+        RunMounts.MountSpec spec = requested.spec();
+        return switch (spec.type()) {
+            case "tmpfs" -> List.of(new Build.Mount.Tmpfs(spec.target(directory, ""), parseTmpfsSize(spec.field("size"))));
             case "cache" -> List.of(prepareCacheMount(requested, directory));
-            case "secret" -> prepareSecretMount(wish, directory, environment);
-            case "ssh" -> prepareSshMount(wish, directory, environment);
+            case "secret" -> prepareSecretMount(spec, directory, environment);
+            case "ssh" -> prepareSshMount(spec, directory, environment);
             default -> {
-                boolean shared = !wish.isSet("readwrite");
-                String path = wish.field("source");
+                boolean shared = !spec.isSet("readwrite");
+                String path = spec.field("source");
                 Path files = requested.source().isEmpty()
                         ? mounted.extractFromContext(path, shared)
                         : switch (requested.source().get()) {
                             case Builder.Source.Image(StoredImage image) -> mounted.extractFromImage(image, path, shared);
                             case Builder.Source.Archive(Path archive) -> mounted.extractFromArchive(archive, path, shared);
                         };
-                yield List.of(new Build.Mount.Files(files, wish.target(directory, ""), shared));
+                yield List.of(new Build.Mount.Files(files, spec.target(directory, ""), shared));
             }
         };
     }
 
     private Build.Mount prepareCacheMount(MountRequest requested, String directory) throws BuildException {
-        RunMounts.MountSpec wish = requested.spec();
-        String target = wish.target(directory, "");
+        RunMounts.MountSpec spec = requested.spec();
+        String target = spec.target(directory, "");
         Build.CacheInitializer fill = requested.source().isEmpty()
                 ? _ -> {}
-                : place -> mounted.write(requested.source().get(), wish.field("source"), place);
-        Build.Sharing sharing = switch (wish.field("sharing")) {
+                : place -> mounted.write(requested.source().get(), spec.field("source"), place);
+        Build.Sharing sharing = switch (spec.field("sharing")) {
             case "private" -> Build.Sharing.PRIVATE;
             case "locked" -> Build.Sharing.LOCKED;
             default -> Build.Sharing.SHARED;
         };
         String namespace = builder.build().options().arguments().getOrDefault("BUILDKIT_CACHE_MOUNT_NS", "");
-        String cacheId = namespace + "/" + (wish.field("id").isEmpty() ? target : wish.field("id"));
-        return new Build.Mount.Cache(cacheId, target, wish.isSet("readonly"), sharing, wish.access("0755"), fill);
+        String cacheId = namespace + "/" + (spec.field("id").isEmpty() ? target : spec.field("id"));
+        return new Build.Mount.Cache(cacheId, target, spec.isSet("readonly"), sharing, spec.access("0755"), fill);
     }
 
-    private List<Build.Mount> prepareSecretMount(RunMounts.MountSpec wish, String directory, List<String> environment)
+    private List<Build.Mount> prepareSecretMount(RunMounts.MountSpec spec, String directory, List<String> environment)
             throws IOException {
-        String named = wish.field("id").isEmpty() ? wish.field("source") : wish.field("id");
-        Path target = Path.of("/", wish.field("target"));
+        String named = spec.field("id").isEmpty() ? spec.field("source") : spec.field("id");
+        Path target = Path.of("/", spec.field("target"));
         String id = named.isEmpty() && target.getFileName() != null
                 ? target.getFileName().toString()
                 : named;
@@ -209,37 +209,37 @@ final class StageCommands {
         }
         Optional<byte[]> content = builder.build().secrets().secret(id);
         if (content.isEmpty()) {
-            if (wish.isSet("required")) {
+            if (spec.isSet("required")) {
                 throw new BuildException("secret %s: not found".formatted(id));
             }
             return List.of();
         }
-        if (!wish.field("env").isEmpty()) {
-            environment.add(wish.field("env") + "=" + new String(content.get(), StandardCharsets.UTF_8));
-            if (wish.field("target").isEmpty()) {
+        if (!spec.field("env").isEmpty()) {
+            environment.add(spec.field("env") + "=" + new String(content.get(), StandardCharsets.UTF_8));
+            if (spec.field("target").isEmpty()) {
                 return List.of();
             }
         }
         return List.of(new Build.Mount.Secret(
-                ByteBuffer.wrap(content.get()), wish.target(directory, "/run/secrets/" + id), wish.access("0400")));
+                ByteBuffer.wrap(content.get()), spec.target(directory, "/run/secrets/" + id), spec.access("0400")));
     }
 
-    private List<Build.Mount> prepareSshMount(RunMounts.MountSpec wish, String directory, List<String> environment)
+    private List<Build.Mount> prepareSshMount(RunMounts.MountSpec spec, String directory, List<String> environment)
             throws IOException {
-        String id = wish.field("id").isEmpty() ? "default" : wish.field("id");
+        String id = spec.field("id").isEmpty() ? "default" : spec.field("id");
         Optional<Path> socket = builder.build().secrets().agent(id);
-        if (socket.isEmpty() && wish.isSet("required")) {
+        if (socket.isEmpty() && spec.isSet("required")) {
             throw new BuildException("unset ssh forward key " + id);
         }
-        long number = environment.stream().filter(each -> each.contains(AGENT)).count();
-        String target = wish.target(directory, AGENT + number);
+        long number = environment.stream().filter(variable -> variable.contains(AGENT_SOCKET_PREFIX)).count();
+        String target = spec.target(directory, AGENT_SOCKET_PREFIX + number);
         if (number == 0) {
             environment.add("SSH_AUTH_SOCK=" + target);
         }
         if (socket.isEmpty()) {
             return List.of();
         }
-        Build.Access access = wish.access("0600");
+        Build.Access access = spec.access("0600");
         Files.setAttribute(socket.get(), "unix:uid", (int) access.user());
         Files.setAttribute(socket.get(), "unix:gid", (int) access.group());
         Files.setAttribute(socket.get(), "unix:mode", access.mode());

@@ -15,7 +15,7 @@ final class StageCopies implements AutoCloseable {
     private final Map<String, String> variables;
     private final List<String> words;
     private final Optional<Builder.Source> from;
-    private final CopySources gathering;
+    private final CopySources sources;
 
     /// @param stage its index; it can only use earlier stages
     StageCopies(Builder builder, int stage, FileSet context, Instruction instruction, Map<String, String> variables)
@@ -27,7 +27,7 @@ final class StageCopies implements AutoCloseable {
         this.words = instruction.words(variables);
         String source = instruction.flag("from");
         this.from = source.isEmpty() ? Optional.empty() : Optional.of(builder.resolveSource(source, stage));
-        this.gathering = new CopySources(instruction, builder.environment().scratch());
+        this.sources = new CopySources(instruction, builder.environment().scratch());
     }
 
     /// Identifies all files of an image.
@@ -49,7 +49,7 @@ final class StageCopies implements AutoCloseable {
         if (from.isPresent()) {
             FileSet files = openSource(from.get(), named);
             for (String word : named) {
-                gathering.add(files, word);
+                sources.add(files, word);
             }
         } else {
             for (String word : named) {
@@ -57,7 +57,7 @@ final class StageCopies implements AutoCloseable {
             }
         }
         return new CopiedFiles(
-                gathering.sources(),
+                sources.sources(),
                 new CopiedFiles.CopyOptions(
                         destination(directory, words.getLast()),
                         expandFlag("chown"),
@@ -66,35 +66,35 @@ final class StageCopies implements AutoCloseable {
                         from.isPresent()));
     }
 
-    private void addSource(String word, boolean isChecked) throws IOException, InterruptedException {
+    private void addSource(String word, boolean hasChecksum) throws IOException, InterruptedException {
         Optional<HereDocuments.Marker> document = HereDocuments.parseMarker(word);
         if (document.isPresent()) {
-            for (Instruction.Document each : instruction.documents()) {
-                if (each.name().equals(document.get().name())) {
-                    String text = each.expandsVariables()
+            for (Instruction.Document hereDocument : instruction.documents()) {
+                if (hereDocument.name().equals(document.get().name())) {
+                    String text = hereDocument.expandsVariables()
                             ? WordSplitter.expandHereDocument(
-                                    each.text(), variables, instruction.place().escape(), instruction.budget())
-                            : each.text();
-                    gathering.add(each.name(), text);
+                                    hereDocument.text(), variables, instruction.place().escape(), instruction.budget())
+                            : hereDocument.text();
+                    sources.add(hereDocument.name(), text);
                 }
             }
         } else if (instruction.keyword().equals("ADD")
                 && (Downloads.isHttpUrl(word) || Repositories.parseAddress(word).isPresent())) {
-            gathering.fetch(word, builder.build().secrets());
-        } else if (isChecked) {
+            sources.fetch(word, builder.build().secrets());
+        } else if (hasChecksum) {
             throw new BuildException("checksum requires HTTP(S) or Git sources");
         } else {
-            gathering.add(context, word);
+            sources.add(context, word);
         }
     }
 
     private FileSet openSource(Builder.Source source, List<String> requested) throws IOException {
         return switch (source) {
-            case Builder.Source.Archive(Path archive) -> gathering.open(archive);
+            case Builder.Source.Archive(Path archive) -> sources.open(archive);
             case Builder.Source.Image(StoredImage image) -> {
-                Path archive = gathering.createTemporaryFile();
+                Path archive = sources.createTemporaryFile();
                 builder.images().exportFiles(image, requested, archive);
-                yield gathering.open(archive);
+                yield sources.open(archive);
             }
         };
     }
@@ -113,19 +113,19 @@ final class StageCopies implements AutoCloseable {
     /// The text for `docker history`. It also identifies the step for the cache, because it contains a hash of the
     /// files.
     String historyText(CopiedFiles copies) throws IOException {
-        StringBuilder shown = new StringBuilder(instruction.keyword()).append(' ');
+        StringBuilder text = new StringBuilder(instruction.keyword()).append(' ');
         for (String flag : List.of("chown", "chmod")) {
             if (!expandFlag(flag).isEmpty()) {
-                shown.append("--%s=%s ".formatted(flag, expandFlag(flag)));
+                text.append("--%s=%s ".formatted(flag, expandFlag(flag)));
             }
         }
-        return shown.append("multi:%s in %s "
+        return text.append("multi:%s in %s "
                         .formatted(copies.fingerprint(), copies.manner().destination()))
                 .toString();
     }
 
     @Override
     public void close() throws IOException {
-        gathering.close();
+        sources.close();
     }
 }

@@ -37,9 +37,9 @@ final class StepImages {
     ///
     /// @param before the image that the step changes
     /// @param settings instructions after that image that changed no files
-    static String cacheName(Optional<StoredImage> before, List<String> settings, String what) {
+    static String cacheName(Optional<StoredImage> before, List<String> settings, String stepKey) {
         String id = before.map(image -> image.configuration().id()).orElse("scratch");
-        return ImageStore.BUILD_STEP + Hashes.hex(id + "\n" + String.join("\n", settings) + "\n" + what);
+        return ImageStore.BUILD_STEP + Hashes.hex(id + "\n" + String.join("\n", settings) + "\n" + stepKey);
     }
 
     Optional<StoredImage> find(String name) throws IOException {

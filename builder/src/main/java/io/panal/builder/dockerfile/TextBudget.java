@@ -6,9 +6,9 @@ import tools.jackson.databind.JsonNode;
 /// Limits the texts that a whole build creates, so that the build fails and not the daemon. A few lines can repeat a
 /// long variable, shell or base image any number of times. Safe for concurrent use.
 final class TextBudget {
-    private static final int MOST_CHARACTERS = 4 << 20;
+    private static final int CHARACTERS_MAX = 4 << 20;
     /// What a text costs for the objects around it.
-    private static final int TEXT_CHARACTERS = 32;
+    private static final int OVERHEAD_CHARACTERS = 32;
 
     private final AtomicLong spent = new AtomicLong();
 
@@ -31,10 +31,10 @@ final class TextBudget {
 
     /// @param characters the length of all these texts together
     void spend(long texts, long characters) throws BuildException {
-        if (spent.addAndGet(texts * TEXT_CHARACTERS + characters) > MOST_CHARACTERS) {
+        if (spent.addAndGet(texts * OVERHEAD_CHARACTERS + characters) > CHARACTERS_MAX) {
             throw new BuildException(
                     "the build's instructions, variables and settings are too long, more than %d characters together: put large values into files"
-                            .formatted(MOST_CHARACTERS));
+                            .formatted(CHARACTERS_MAX));
         }
     }
 }

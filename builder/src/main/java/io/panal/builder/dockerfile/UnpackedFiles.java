@@ -32,8 +32,8 @@ final class UnpackedFiles {
         }
         FileArchive.loadClasses();
         boolean _ = PrivateRoot.run(Files.createDirectories(target), List.of(), () -> {
-            for (Map.Entry<String, FileSet.IndexedEntry> each : files.listBelow(real).entrySet()) {
-                write(files, each.getValue(), each.getKey(), keepsOwners);
+            for (Map.Entry<String, FileSet.IndexedEntry> file : files.listBelow(real).entrySet()) {
+                write(files, file.getValue(), file.getKey(), keepsOwners);
             }
             if (itself.isPresent()) {
                 write(files, itself.get(), "", keepsOwners);

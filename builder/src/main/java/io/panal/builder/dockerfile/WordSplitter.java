@@ -13,21 +13,21 @@ import java.util.Optional;
 /// Source: the Dockerfile reference, "Environment replacement".
 final class WordSplitter {
     private static final char END = '\0';
-    private static final String SPECIAL = "@*#?-$!0";
+    private static final String SPECIAL_PARAMETERS = "@*#?-$!0";
 
     private final String text;
     private final Map<String, String> variables;
     private final char escape;
     /// Whether to interpret quotes.
-    private final boolean quotes;
+    private final boolean interpretsQuotes;
     private final TextBudget budget;
-    private int at;
+    private int position;
 
-    private WordSplitter(String text, Map<String, String> variables, char escape, boolean quotes, TextBudget budget) {
+    private WordSplitter(String text, Map<String, String> variables, char escape, boolean interpretsQuotes, TextBudget budget) {
         this.text = text;
         this.variables = variables;
         this.escape = escape;
-        this.quotes = quotes;
+        this.interpretsQuotes = interpretsQuotes;
         this.budget = budget;
     }
 
@@ -52,10 +52,10 @@ final class WordSplitter {
     private List<String> readWords() throws BuildException {
         List<String> words = new ArrayList<>();
         while (true) {
-            while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
-                at++;
+            while (position < text.length() && Character.isWhitespace(text.charAt(position))) {
+                position++;
             }
-            if (at == text.length()) {
+            if (position == text.length()) {
                 return words;
             }
             budget.spend(1, 0);
@@ -64,32 +64,32 @@ final class WordSplitter {
     }
 
     private char peek() {
-        return at < text.length() ? text.charAt(at) : END;
+        return position < text.length() ? text.charAt(position) : END;
     }
 
     /// @param stop the character that ends the word, and is skipped; [#END] to read until the text's end
     /// @param raw whether escape characters remain, for patterns
     private String readWord(char stop, boolean endsAtSpace, boolean raw) throws BuildException {
         StringBuilder word = new StringBuilder();
-        while (at < text.length()) {
-            char next = text.charAt(at);
+        while (position < text.length()) {
+            char next = text.charAt(position);
             if (stop != END && next == stop) {
-                at++;
+                position++;
                 return word.toString();
             }
             if (endsAtSpace && Character.isWhitespace(next)) {
                 return word.toString();
             }
-            at++;
-            if (quotes && next == '\'') {
-                word.append(text, at, findClosingQuote('\''));
-                at = findClosingQuote('\'') + 1;
-            } else if (quotes && next == '"') {
+            position++;
+            if (interpretsQuotes && next == '\'') {
+                word.append(text, position, findClosingQuote('\''));
+                position = findClosingQuote('\'') + 1;
+            } else if (interpretsQuotes && next == '"') {
                 readDoubleQuoted(word);
             } else if (next == '$') {
                 word.append(budget.spend(expandVariable()));
-            } else if (next == escape && at < text.length()) {
-                word.append(raw ? String.valueOf(next) : "").append(text.charAt(at++));
+            } else if (next == escape && position < text.length()) {
+                word.append(raw ? String.valueOf(next) : "").append(text.charAt(position++));
             } else {
                 word.append(next);
             }
@@ -104,7 +104,7 @@ final class WordSplitter {
     }
 
     private int findClosingQuote(char quote) throws BuildException {
-        int end = text.indexOf(quote, at);
+        int end = text.indexOf(quote, position);
         if (end < 0) {
             throw unmatchedQuoteError(quote == '\'' ? "single" : "double");
         }
@@ -117,19 +117,19 @@ final class WordSplitter {
 
     private void readDoubleQuoted(StringBuilder word) throws BuildException {
         while (peek() != '"') {
-            if (at == text.length()) {
+            if (position == text.length()) {
                 throw unmatchedQuoteError("double");
             }
-            char next = text.charAt(at++);
+            char next = text.charAt(position++);
             if (next == '$') {
                 word.append(budget.spend(expandVariable()));
             } else if (next == escape && (peek() == '"' || peek() == '$' || peek() == escape)) {
-                word.append(text.charAt(at++));
+                word.append(text.charAt(position++));
             } else {
                 word.append(next);
             }
         }
-        at++;
+        position++;
     }
 
     private String expandVariable() throws BuildException {
@@ -137,8 +137,8 @@ final class WordSplitter {
             String name = readVariableName();
             return name.isEmpty() ? "$" : variables.getOrDefault(name, "");
         }
-        at++;
-        if (at == text.length()) {
+        position++;
+        if (position == text.length()) {
             throw new BuildException("syntax error: missing '}'");
         }
         if ("{}:".indexOf(peek()) >= 0) {
@@ -146,21 +146,21 @@ final class WordSplitter {
         }
         String name = readVariableName();
         Optional<String> value = Optional.ofNullable(variables.get(name));
-        char how = peek();
-        at++;
-        if (how == '}') {
+        char modifier = peek();
+        position++;
+        if (modifier == '}') {
             return value.orElse("");
         }
-        if (how == '/') {
+        if (modifier == '/') {
             return replacePattern(value.orElse(""));
         }
-        boolean emptyIsUnset = how == ':';
+        boolean emptyIsUnset = modifier == ':';
         if (emptyIsUnset) {
-            how = peek();
-            at++;
+            modifier = peek();
+            position++;
         }
         Optional<String> set = value.filter(text -> !(emptyIsUnset && text.isEmpty()));
-        return switch (how) {
+        return switch (modifier) {
             case '-' -> {
                 String otherwise = readWord('}', false, false);
                 yield set.orElse(otherwise);
@@ -178,26 +178,26 @@ final class WordSplitter {
                                         ? reason
                                         : "is not allowed to be " + (value.isPresent() ? "empty" : "unset"))));
             }
-            case '#', '%' -> trimPattern(value.orElse(""), how, readWord('}', false, true));
+            case '#', '%' -> trimPattern(value.orElse(""), modifier, readWord('}', false, true));
             default ->
                 throw new BuildException(
-                        how == END
+                        modifier == END
                                 ? "syntax error: missing '}'"
                                 : "unsupported modifier (%s%s) in substitution"
-                                        .formatted(emptyIsUnset ? ":" : "", how));
+                                        .formatted(emptyIsUnset ? ":" : "", modifier));
         };
     }
 
     /// Removes the beginning (`#`) or end (`%`) that a pattern matches: the shortest match, or the longest one if
     /// the sign is doubled.
-    private static String trimPattern(String value, char how, String pattern) throws BuildException {
-        boolean longest = !pattern.isEmpty() && pattern.charAt(0) == how;
-        return Globs.compileText(longest ? pattern.substring(1) : pattern).trimMatch(value, how == '%', longest);
+    private static String trimPattern(String value, char modifier, String pattern) throws BuildException {
+        boolean longest = !pattern.isEmpty() && pattern.charAt(0) == modifier;
+        return Globs.compileText(longest ? pattern.substring(1) : pattern).trimMatch(value, modifier == '%', longest);
     }
 
     private String replacePattern(String value) throws BuildException {
         boolean all = peek() == '/';
-        at += all ? 1 : 0;
+        position += all ? 1 : 0;
         Glob pattern = Globs.compileText(readWord('/', false, true));
         String replacement = readWord('}', false, true);
         budget.spend(0, all ? (long) pattern.count(value) * replacement.length() : 0);
@@ -205,16 +205,16 @@ final class WordSplitter {
     }
 
     private String readVariableName() {
-        int start = at;
-        if (SPECIAL.indexOf(peek()) >= 0 && at < text.length()) {
-            at++;
-            return text.substring(start, at);
+        int start = position;
+        if (SPECIAL_PARAMETERS.indexOf(peek()) >= 0 && position < text.length()) {
+            position++;
+            return text.substring(start, position);
         }
         boolean number = Character.isDigit(peek());
-        while (at < text.length()
+        while (position < text.length()
                 && (Character.isDigit(peek()) || (!number && (Character.isLetter(peek()) || peek() == '_')))) {
-            at++;
+            position++;
         }
-        return text.substring(start, at);
+        return text.substring(start, position);
     }
 }

@@ -56,16 +56,16 @@ class BuildSecretsTest {
         Duplex client = new Duplex(toClient, new PipedOutputStream(toEngine));
         Duplex engine = new Duplex(toEngine, new PipedOutputStream(toClient));
         var sessions = new ArrayBlockingQueue<BuildSession>(1);
-        try (GrpcTransport answering =
+        try (GrpcTransport clientTransport =
                         new GrpcTransport(List.of(new Secrets(), new Agent()), new CallHeaders.Interceptor());
-                GrpcTransport asking = new GrpcTransport(List.of(), new CallHeaders.Interceptor())) {
-            startInBackground(() -> answering.serve(client));
-            startInBackground(() -> asking.runReverseChannel(engine, channel -> sessions.add(new BuildSession(channel, ""))));
-            try (BuildSecrets lent = new BuildSecrets(sessions.take(), directory)) {
-                assertThat(lent.secret("token")).contains("a secret".getBytes(UTF_8));
-                assertThat(lent.secret("other")).isEmpty();
-                assertThat(lent.agent("other")).isEmpty();
-                assertThat(sendHello(lent.agent("default").orElseThrow())).isEqualTo("HELLO");
+                GrpcTransport engineTransport = new GrpcTransport(List.of(), new CallHeaders.Interceptor())) {
+            startInBackground(() -> clientTransport.serve(client));
+            startInBackground(() -> engineTransport.runReverseChannel(engine, channel -> sessions.add(new BuildSession(channel, ""))));
+            try (BuildSecrets secrets = new BuildSecrets(sessions.take(), directory)) {
+                assertThat(secrets.secret("token")).contains("a secret".getBytes(UTF_8));
+                assertThat(secrets.secret("other")).isEmpty();
+                assertThat(secrets.agent("other")).isEmpty();
+                assertThat(sendHello(secrets.agent("default").orElseThrow())).isEqualTo("HELLO");
             }
         }
     }

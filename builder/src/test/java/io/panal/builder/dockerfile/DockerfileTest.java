@@ -201,8 +201,8 @@ class DockerfileTest {
                   && false
                 CMD true
                 """;
-        List<String> told = new ArrayList<>();
-        Build.ProgressListener telling = new Build.ProgressListener() {
+        List<String> warnings = new ArrayList<>();
+        Build.ProgressListener listener = new Build.ProgressListener() {
             @Override
             public Build.Step onStepStarted(Build.Heading heading) {
                 throw new IllegalStateException("no step is made: " + heading);
@@ -210,14 +210,14 @@ class DockerfileTest {
 
             @Override
             public void warn(String rule, String words, int line) {
-                told.add(rule + " " + line);
+                warnings.add(rule + " " + line);
             }
         };
         Dockerfile.ParseResult read = Dockerfile.read(text);
 
-        assertThatThrownBy(() -> Checks.of(read, plan(text, "")).report(telling))
+        assertThatThrownBy(() -> Checks.of(read, plan(text, "")).report(listener))
                 .hasMessageStartingWith("lint violation found for rules: ConsistentInstructionCasing, JSONArgs");
-        assertThat(told)
+        assertThat(warnings)
                 .containsExactly("NoEmptyContinuation 4", "ConsistentInstructionCasing 4", "JSONArgsRecommended 7");
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A server that sends without end.
 @Timeout(60)
 class DownloadsTest {
-    private final CountDownLatch gone = new CountDownLatch(1);
+    private final CountDownLatch clientDisconnected = new CountDownLatch(1);
 
     @TempDir
     private Path directory;
@@ -39,7 +39,7 @@ class DownloadsTest {
                     out.write(piece);
                 }
             } finally {
-                gone.countDown();
+                clientDisconnected.countDown();
             }
         });
         server.start();
@@ -61,7 +61,7 @@ class DownloadsTest {
                 .hasMessage(address + " is too large: a build fetches at most 3 MiB");
 
         assertThat(Files.size(file)).isLessThanOrEqualTo(3 << 20);
-        gone.await();
+        clientDisconnected.await();
     }
 
     @Test
@@ -85,6 +85,6 @@ class DownloadsTest {
                         new DownloadLimit(address, Long.MAX_VALUE, Duration.ofMillis(50))))
                 .isInstanceOf(BuildException.class)
                 .hasMessage(address + " takes too long: a build waits for at most 0 s");
-        gone.await();
+        clientDisconnected.await();
     }
 }

@@ -22,11 +22,11 @@ class ProxiedSourcesTest {
     @ParameterizedTest
     @ValueSource(strings = {"http://files.invalid/context.tar", "http://files.invalid/context.git"})
     void downloadsAndGitUseTheDaemonsProxy(String address, @TempDir Path directory) throws IOException {
-        List<String> asked = new CopyOnWriteArrayList<>();
+        List<String> requestedUrls = new CopyOnWriteArrayList<>();
         HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         proxy.createContext("/", exchange -> {
             try (exchange) {
-                asked.add(exchange.getRequestURI().toString());
+                requestedUrls.add(exchange.getRequestURI().toString());
                 exchange.sendResponseHeaders(404, -1);
             }
         });
@@ -39,7 +39,7 @@ class ProxiedSourcesTest {
             assertThatIOException()
                     .isThrownBy(() -> RemoteContexts.fetch(request, Build.SecretProvider.NOTHING, directory.resolve("a")))
                     .withMessageNotContaining("rker");
-            assertThat(asked).isNotEmpty().allMatch(url -> url.startsWith(address));
+            assertThat(requestedUrls).isNotEmpty().allMatch(url -> url.startsWith(address));
         } finally {
             OutboundSettings.override(Map.of());
             proxy.stop(0);

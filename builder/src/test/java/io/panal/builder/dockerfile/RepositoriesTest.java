@@ -93,8 +93,8 @@ class RepositoriesTest {
                         "--base-path=" + directory)
                 .redirectErrorStream(true)
                 .start();
-        try (BufferedReader said = server.inputReader(StandardCharsets.UTF_8)) {
-            assertThat(said.readLine()).contains("Ready");
+        try (BufferedReader serverOutput = server.inputReader(StandardCharsets.UTF_8)) {
+            assertThat(serverOutput.readLine()).contains("Ready");
             Path archive = directory.resolve("scratch/files.tar");
             Files.createDirectory(directory.resolve("scratch"));
             var address = Repositories.parseAddress("git://127.0.0.1:%d/served".formatted(port));

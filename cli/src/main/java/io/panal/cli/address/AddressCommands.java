@@ -95,9 +95,9 @@ public final class AddressCommands {
                                         "Remove addresses",
                                         "",
                                         CommandUsage.Arity.SOME),
-                                (arguments, session) -> OneByOne.run(arguments.operands(), each -> {
-                                    session.engine().delete(Operation.ADDRESS_REMOVE, parseAddress(each));
-                                    session.out().println(each);
+                                (arguments, session) -> OneByOne.run(arguments.operands(), operand -> {
+                                    session.engine().delete(Operation.ADDRESS_REMOVE, parseAddress(operand));
+                                    session.out().println(operand);
                                 }));
                     default -> null;
                 });
@@ -137,7 +137,7 @@ public final class AddressCommands {
         for (int settled = 0; ; ) {
             Interrupts.runOrFail(() -> session.pause(POLL_INTERVAL), "interrupted");
             JsonObject status = session.engine().list(Operation.ADDRESS_LIST).stream()
-                    .filter(each -> each.text("Address").equals(address))
+                    .filter(entry -> entry.text("Address").equals(address))
                     .findFirst()
                     .orElseThrow(() -> CommandFailure.because("address %s has been removed".formatted(address)));
             settled = status.isTrue("IsSettled") ? settled + 1 : 0;

@@ -83,7 +83,7 @@ public final class AlertCommands {
                                         "",
                                         CommandUsage.Arity.SOME),
                                 (arguments, session) ->
-                                        OneByOne.run(arguments.operands(), each -> remove(each, session)));
+                                        OneByOne.run(arguments.operands(), receiver -> remove(receiver, session)));
                     case "test" ->
                         new Subcommand.Leaf(
                                 CommandUsage.of(

@@ -85,9 +85,9 @@ public final class Arguments {
     }
 
     /// The last value of the option, or this default.
-    public String text(String flag, String otherwise) {
+    public String text(String flag, String defaultValue) {
         List<String> all = values.get(flag);
-        return all == null ? otherwise : all.getLast();
+        return all == null ? defaultValue : all.getLast();
     }
 
     /// All values of the option, in order.
@@ -121,8 +121,8 @@ public final class Arguments {
     }
 
     /// The argument at a position that [CommandUsage.Arity] guarantees.
-    public String operand(int at) {
-        return operands.get(at);
+    public String operand(int index) {
+        return operands.get(index);
     }
 
     public CommandUsage usage() {

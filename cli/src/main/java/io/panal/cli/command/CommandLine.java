@@ -117,20 +117,20 @@ public final class CommandLine {
             throws CommandFailure, IOException {
         var arity = new CommandUsage.Arity(0, Integer.MAX_VALUE, true);
         var usage = CommandUsage.of(group.path(), "[OPTIONS] COMMAND", group.summary(), group.shared(), arity);
-        Arguments given = Arguments.read(usage, words);
-        if (given.operands().isEmpty()) {
+        Arguments sharedArguments = Arguments.read(usage, words);
+        if (sharedArguments.operands().isEmpty()) {
             return runGroup(group, List.of(), session);
         }
         List<String> moved = new ArrayList<>();
-        moved.add(given.operand(0));
-        if (group.lookup().find(given.operand(0)).orElse(null) instanceof Subcommand.Leaf leaf) {
+        moved.add(sharedArguments.operand(0));
+        if (group.lookup().find(sharedArguments.operand(0)).orElse(null) instanceof Subcommand.Leaf leaf) {
             for (Flag flag : leaf.usage().flags()) {
-                for (String value : given.all(flag.name())) {
+                for (String value : sharedArguments.all(flag.name())) {
                     moved.add("--" + flag.name() + "=" + value);
                 }
             }
         }
-        moved.addAll(given.operands().subList(1, given.operands().size()));
+        moved.addAll(sharedArguments.operands().subList(1, sharedArguments.operands().size()));
         return runGroup(group, moved, session);
     }
 

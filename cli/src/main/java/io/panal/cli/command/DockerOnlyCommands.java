@@ -9,7 +9,7 @@ import java.util.Set;
 ///
 /// Source: `docker --help` of version 28.5.
 final class DockerOnlyCommands {
-    private static final Set<String> ALL = Set.of("""
+    private static final Set<String> COMMAND_NAMES = Set.of("""
             attach build builder buildx commit compose container context cp create diff exec export history
             image images import inspect kill load login logout logs manifest pause plugin port ps pull push rename
             restart rm rmi run save search start stats stop system tag top trust unpause update wait""".split("\\s"));
@@ -19,7 +19,7 @@ final class DockerOnlyCommands {
     /// The error message for an unknown command.
     static CommandFailure unknownCommandError(String program, List<String> words, Session session) {
         String first = words.getFirst();
-        if (!ALL.contains(first)) {
+        if (!COMMAND_NAMES.contains(first)) {
             return CommandFailure.because("%1$s: unknown command: %1$s %2$s\n\nRun '%1$s --help' for more information"
                     .formatted(program, first));
         }

@@ -56,8 +56,8 @@ public final class Help {
             widest = Math.max(widest, flag.helpLabel().length());
         }
         for (Flag flag : flags) {
-            String shown = flag.helpLabel();
-            out.append(shown).repeat(' ', widest - shown.length() + 3);
+            String label = flag.helpLabel();
+            out.append(label).repeat(' ', widest - label.length() + 3);
             out.append(wrap(widest + 3, width, flag.help())).append('\n');
         }
     }
@@ -90,20 +90,20 @@ public final class Help {
         return out.toString();
     }
 
-    /// The position of the line break in a text that is longer than `most`; negative if the text may stay on one
-    /// line.
-    private static int findLineBreak(String text, int most, int slop) {
-        if (most + slop > text.length()) {
+    /// The position of the line break in a text that is longer than `maxLength`; negative if the text may stay on
+    /// one line.
+    private static int findLineBreak(String text, int maxLength, int slop) {
+        if (maxLength + slop > text.length()) {
             return -1;
         }
-        int blank = most - 1;
+        int blank = maxLength - 1;
         while (blank > 0 && " \t\n".indexOf(text.charAt(blank)) < 0) {
             blank--;
         }
         if (blank <= 0) {
             return -1;
         }
-        int feed = text.lastIndexOf('\n', most - 1);
+        int feed = text.lastIndexOf('\n', maxLength - 1);
         return feed > 0 && feed < blank ? feed : blank;
     }
 }

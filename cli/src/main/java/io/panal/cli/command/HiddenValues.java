@@ -11,35 +11,35 @@ import org.jspecify.annotations.Nullable;
 
 /// Decrypted values, which a command does not print.
 public final class HiddenValues {
-    private static final String MARK = "(hidden)";
+    private static final String PLACEHOLDER = "(hidden)";
 
     /// Shorter texts, such as `1`, are a part of many others.
-    private static final int SHORTEST = 4;
+    private static final int SUBSTRING_LENGTH_MIN = 4;
 
     /// The longest first, because it may contain another.
-    private final Set<String> texts =
+    private final Set<String> secrets =
             new TreeSet<>(Comparator.comparingInt(String::length).reversed().thenComparing(Comparator.naturalOrder()));
 
     /// Also hides the value's words, because a command is split into them, and a message escapes quotes.
     public void add(String value) {
         if (!value.isBlank()) {
-            texts.add(value);
+            secrets.add(value);
         }
         Stream.of(value.split("[\\s\"'\\\\]+"))
-                .filter(word -> word.length() >= SHORTEST)
-                .forEach(texts::add);
+                .filter(word -> word.length() >= SUBSTRING_LENGTH_MIN)
+                .forEach(secrets::add);
     }
 
     /// To hide a name that the reader knows would tell that a variable has this value.
     public void exempt(Collection<String> names) {
-        names.forEach(texts::remove);
+        names.forEach(secrets::remove);
     }
 
     /// Whether a value of a compose file may have been made from one of these.
     public boolean occursIn(String value) {
-        return texts.stream()
+        return secrets.stream()
                 .filter(value::contains)
-                .anyMatch(text -> text.length() >= SHORTEST
+                .anyMatch(text -> text.length() >= SUBSTRING_LENGTH_MIN
                         || Pattern.compile("(?<!\\p{Alnum})" + Pattern.quote(text) + "(?!\\p{Alnum})")
                                 .matcher(value)
                                 .find());
@@ -48,10 +48,10 @@ public final class HiddenValues {
     /// A short value is replaced only where the message quotes it.
     public String mask(String message) {
         String masked = message;
-        for (String text : texts) {
-            masked = text.length() >= SHORTEST
-                    ? masked.replace(text, MARK)
-                    : masked.replace('"' + text + '"', MARK).replace('`' + text + '`', MARK);
+        for (String text : secrets) {
+            masked = text.length() >= SUBSTRING_LENGTH_MIN
+                    ? masked.replace(text, PLACEHOLDER)
+                    : masked.replace('"' + text + '"', PLACEHOLDER).replace('`' + text + '`', PLACEHOLDER);
         }
         return masked;
     }

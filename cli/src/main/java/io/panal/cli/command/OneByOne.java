@@ -17,11 +17,11 @@ public final class OneByOne {
 
     /// @return 0, the exit code
     /// @throws CommandFailure after the last object, with a line for each error
-    public static int run(List<String> references, ObjectAction work) throws CommandFailure, IOException {
+    public static int run(List<String> references, ObjectAction action) throws CommandFailure, IOException {
         List<String> errors = new ArrayList<>();
         for (String reference : references) {
             try {
-                work.apply(reference);
+                action.apply(reference);
             } catch (RefusedException refused) {
                 errors.add(String.valueOf(refused.getMessage()));
             }

@@ -8,7 +8,7 @@ import java.math.BigInteger;
 
 /// Parses option values as Go does.
 final class OptionValues {
-    private static final BigInteger LARGEST = BigInteger.ONE.shiftLeft(64);
+    private static final BigInteger UINT64_LIMIT = BigInteger.ONE.shiftLeft(64);
 
     private OptionValues() {}
 
@@ -43,7 +43,7 @@ final class OptionValues {
             if ((number.signum() < 0 || value.startsWith("+") || value.startsWith("-")) && !signed) {
                 return syntaxError(function, value);
             }
-            return number.compareTo(LARGEST) < 0
+            return number.compareTo(UINT64_LIMIT) < 0
                     ? ""
                     : "strconv." + function + ": parsing \"" + value + "\": value out of range";
         } catch (NumberFormatException _) {

@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
 
 /// One run of the program: its environment, streams and daemon.
 public final class Session implements ClientSession, AutoCloseable {
-    private static final String OWN_SOCKET = "/run/panal/docker.sock";
+    private static final String PANAL_SOCKET = "/run/panal/docker.sock";
     private static final String DOCKER_SOCKET = "/var/run/docker.sock";
     /// Any of these paths shows that the daemon is installed, also while it is stopped and has no socket.
     private static final List<String> DAEMON_PATHS = List.of(
-            OWN_SOCKET,
+            PANAL_SOCKET,
             "/usr/lib/systemd/system/panal.service",
             "/etc/systemd/system/panal.service",
             "/etc/panal/daemon.json",
@@ -42,7 +42,7 @@ public final class Session implements ClientSession, AutoCloseable {
     private final Streams streams;
     private final HiddenValues hidden = new HiddenValues();
     private final Arguments options;
-    private final Dependencies surroundings;
+    private final Dependencies dependencies;
     private @Nullable EngineClient engine;
     private @Nullable ParallelRequests requests;
     private boolean isHidingValues;
@@ -83,11 +83,11 @@ public final class Session implements ClientSession, AutoCloseable {
     }
 
     /// @param options the global options (`-H`, `--tlsverify`, ...)
-    public Session(Map<String, String> environment, Streams streams, Arguments options, Dependencies surroundings) {
+    public Session(Map<String, String> environment, Streams streams, Arguments options, Dependencies dependencies) {
         this.environment = environment;
         this.streams = streams;
         this.options = options;
-        this.surroundings = surroundings;
+        this.dependencies = dependencies;
     }
 
     /// The standard streams.
@@ -143,7 +143,7 @@ public final class Session implements ClientSession, AutoCloseable {
         EngineClient current = engine;
         if (current == null) {
             DaemonAddress endpoint = endpoint();
-            current = new EngineClient(() -> surroundings.dial().apply(endpoint), variable("DOCKER_API_VERSION"));
+            current = new EngineClient(() -> dependencies.dial().apply(endpoint), variable("DOCKER_API_VERSION"));
             engine = current;
         }
         return current;
@@ -156,7 +156,7 @@ public final class Session implements ClientSession, AutoCloseable {
             // Each connection through ssh is a login of its own.
             current = new ParallelRequests(
                     engine(),
-                    endpoint().place() instanceof DaemonAddress.Transport.Program ? 1 : surroundings.connections());
+                    endpoint().place() instanceof DaemonAddress.Transport.Program ? 1 : dependencies.connections());
             requests = current;
         }
         return current;
@@ -164,17 +164,17 @@ public final class Session implements ClientSession, AutoCloseable {
 
     @Override
     public Instant now() {
-        return surroundings.clock().instant();
+        return dependencies.clock().instant();
     }
 
     @Override
     public Duration monotonicTime() {
-        return surroundings.elapsed().get();
+        return dependencies.elapsed().get();
     }
 
     @Override
     public void pause(Duration duration) throws InterruptedException {
-        surroundings.pause().sleep(duration);
+        dependencies.pause().sleep(duration);
     }
 
     /// The context that the docker client would use: `--context`; none with `-H` or `DOCKER_HOST`;
@@ -230,9 +230,9 @@ public final class Session implements ClientSession, AutoCloseable {
         return named;
     }
 
-    private DaemonAddress endpoint(String host, Arguments given) throws CommandFailure {
+    private DaemonAddress endpoint(String host, Arguments tlsOptions) throws CommandFailure {
         try {
-            return DaemonAddress.parse(host, tls(given));
+            return DaemonAddress.parse(host, tls(tlsOptions));
         } catch (UnreachableException invalid) {
             throw CommandFailure.because(String.valueOf(invalid.getMessage()));
         }
@@ -245,28 +245,28 @@ public final class Session implements ClientSession, AutoCloseable {
 
     static String defaultHost(Predicate<String> exists) {
         boolean ours = DAEMON_PATHS.stream().anyMatch(exists) || !exists.test(DOCKER_SOCKET);
-        return "unix://" + (ours ? OWN_SOCKET : DOCKER_SOCKET);
+        return "unix://" + (ours ? PANAL_SOCKET : DOCKER_SOCKET);
     }
 
-    private Optional<DaemonAddress.Tls> tls(Arguments given) {
-        boolean verify = given.has("tlsverify")
-                ? given.isOn("tlsverify")
+    private Optional<DaemonAddress.Tls> tls(Arguments tlsOptions) {
+        boolean verify = tlsOptions.has("tlsverify")
+                ? tlsOptions.isOn("tlsverify")
                 : !variable("DOCKER_TLS_VERIFY").isEmpty();
-        boolean named = given.has("tlscacert") || given.has("tlscert") || given.has("tlskey");
-        if (!verify && !given.isOn("tls") && variable("DOCKER_TLS").isEmpty() && !named) {
+        boolean named = tlsOptions.has("tlscacert") || tlsOptions.has("tlscert") || tlsOptions.has("tlskey");
+        if (!verify && !tlsOptions.isOn("tls") && variable("DOCKER_TLS").isEmpty() && !named) {
             return Optional.empty();
         }
         Path directory = certificateDirectory();
         return Optional.of(new DaemonAddress.Tls(
                 verify,
-                pathOption(given, "tlscacert", directory.resolve("ca.pem")),
-                pathOption(given, "tlscert", directory.resolve("cert.pem")),
-                pathOption(given, "tlskey", directory.resolve("key.pem"))));
+                pathOption(tlsOptions, "tlscacert", directory.resolve("ca.pem")),
+                pathOption(tlsOptions, "tlscert", directory.resolve("cert.pem")),
+                pathOption(tlsOptions, "tlskey", directory.resolve("key.pem"))));
     }
 
-    private Path pathOption(Arguments given, String option, Path otherwise) {
+    private Path pathOption(Arguments arguments, String option, Path defaultPath) {
         // `$(panal machine config NAME)` keeps the quotes, as with docker-machine.
-        return given.has(option) ? Path.of(given.text(option).replaceFirst("^([\"'])(.*)\\1$", "$2")) : otherwise;
+        return arguments.has(option) ? Path.of(arguments.text(option).replaceFirst("^([\"'])(.*)\\1$", "$2")) : defaultPath;
     }
 
     private Path certificateDirectory() {

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /// Tries this host's connections to the other nodes, which no daemon does all the time: each port, and large packets.
 final class ConnectionChecks {
-    private static final int IMAGES = 7946;
+    private static final int DEFAULT_TRANSFER_PORT = 7946;
     /// The size of the IP and ICMP headers.
     private static final int HEADERS_BYTES = 28;
 
@@ -17,10 +17,10 @@ final class ConnectionChecks {
     /// Checks whether other nodes accept connections from this host, and whether full-size packets reach them.
     static List<Finding> checkNodes(InspectedHost host, List<JsonObject> nodes) {
         List<Finding> findings = new ArrayList<>();
-        Set<String> asked = new TreeSet<>();
+        Set<String> checkedAddresses = new TreeSet<>();
         for (JsonObject node : nodes) {
             String address = node.text("Status.Addr");
-            if (node.text("Status.State").equals("ready") && asked.add(address)) {
+            if (node.text("Status.State").equals("ready") && checkedAddresses.add(address)) {
                 checkNode(host, node, address, findings);
             }
         }
@@ -37,23 +37,23 @@ final class ConnectionChecks {
                                 "open it in the firewalls between them: by default 2377/tcp of managers, 7946/tcp and 4789/udp of all nodes"));
             }
         }
-        int whole = mtu(host, address) - HEADERS_BYTES;
+        int payloadBytes = mtu(host, address) - HEADERS_BYTES;
         boolean responds = host.run("ping", "-c", "1", "-W", "1", address).isSuccess();
         if (responds
-                && whole > 0
-                && !host.run("ping", "-c", "1", "-W", "1", "-M", "do", "-s", "" + whole, address)
+                && payloadBytes > 0
+                && !host.run("ping", "-c", "1", "-W", "1", "-M", "do", "-s", "" + payloadBytes, address)
                         .isSuccess()) {
             findings.add(
                     new Finding(
                             "packets of %d bytes do not reach node %s (%s): large requests between tasks hang"
-                                    .formatted(whole + HEADERS_BYTES, node.text("Description.Hostname"), address),
+                                    .formatted(payloadBytes + HEADERS_BYTES, node.text("Description.Hostname"), address),
                             "create networks with the path's MTU: docker network create -d overlay --opt com.docker.network.driver.mtu=BYTES"));
         }
     }
 
     /// The TCP ports on which a node listens.
     private static List<Integer> ports(JsonObject node) {
-        int transfer = node.has("Description.TransferPort") ? (int) node.number("Description.TransferPort") : IMAGES;
+        int transfer = node.has("Description.TransferPort") ? (int) node.number("Description.TransferPort") : DEFAULT_TRANSFER_PORT;
         String manager = node.text("ManagerStatus.Addr");
         return manager.matches(".*:[0-9]{1,5}")
                 ? List.of(Integer.parseInt(manager.substring(manager.lastIndexOf(':') + 1)), transfer)

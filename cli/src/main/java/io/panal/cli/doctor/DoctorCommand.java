@@ -51,7 +51,7 @@ public final class DoctorCommand implements Subcommand.Action {
                     + "--json   Print all checks and problems as JSON\n",
             CommandUsage.Arity.NONE);
 
-    private static final RequestPath OWN_NETWORKS =
+    private static final RequestPath LOCAL_NETWORK_CHECK =
             RequestPath.of(Operation.NETWORK_CHECK).with("compare", false);
     private static final Path INSTALLED_PAGE = Path.of("/usr/share/doc/panal/manual/reference/problems.html");
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
@@ -70,24 +70,24 @@ public final class DoctorCommand implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         Map<String, List<Finding>> checks = new LinkedHashMap<>();
         // Another host's daemon cannot report on this host.
-        boolean isHere = session.endpoint().place() instanceof DaemonAddress.Transport.Unix;
+        boolean isLocal = session.endpoint().place() instanceof DaemonAddress.Transport.Unix;
         if (arguments.isOn("fix")) {
-            fix(session, isHere, arguments.isOn("json") ? session.err()::println : session.out()::println);
+            fix(session, isLocal, arguments.isOn("json") ? session.err()::println : session.out()::println);
         }
-        if (isHere) {
+        if (isLocal) {
             runHostChecks(checks);
         }
         boolean isPartial = false;
         try {
-            isPartial = runDaemonChecks(session.engine(), isHere, checks);
-        } catch (IOException silent) {
-            if (isHere) {
+            isPartial = runDaemonChecks(session.engine(), isLocal, checks);
+        } catch (IOException failure) {
+            if (isLocal) {
                 checks.putIfAbsent("disk", HostChecks.checkDisk(host, "/var/lib/panal"));
             }
             checks.put(
                     "daemon",
                     List.of(new Finding(
-                            String.valueOf(silent.getMessage()),
+                            String.valueOf(failure.getMessage()),
                             "run `systemctl restart panal`; `journalctl -u panal` says what has happened")));
         }
         if (arguments.isOn("json")) {
@@ -95,7 +95,7 @@ public final class DoctorCommand implements Subcommand.Action {
         } else {
             print(session, checks);
         }
-        if (!isHere) {
+        if (!isLocal) {
             session.err()
                     .println("The host's programs and kernel were not checked: run panal doctor on the node itself.");
         }
@@ -108,9 +108,9 @@ public final class DoctorCommand implements Subcommand.Action {
 
     /// Permits the daemon to open the firewall, and has it do so at once.
     ///
-    /// @param say receives a line for each change
-    private void fix(Session session, boolean isHere, Consumer<String> say) throws CommandFailure, IOException {
-        if (!isHere) {
+    /// @param report receives a line for each change
+    private void fix(Session session, boolean isLocal, Consumer<String> report) throws CommandFailure, IOException {
+        if (!isLocal) {
             throw CommandFailure.because("--fix changes the host on which it runs: run it on the node itself");
         }
         Path file = host.resolve(FirewallPermission.FILE);
@@ -121,12 +121,12 @@ public final class DoctorCommand implements Subcommand.Action {
             } catch (AccessDeniedException _) {
                 throw CommandFailure.because("only root may create %s: run sudo panal doctor --fix".formatted(file));
             }
-            say.accept("fixed  created %s: the daemon keeps the firewall open for Panal from now on".formatted(file));
+            report.accept("fixed  created %s: the daemon keeps the firewall open for Panal from now on".formatted(file));
         }
         RequestPath repair = RequestPath.of(Operation.NETWORK_REPAIR).filters(Map.of("node", List.of("self")));
         for (JsonObject node : session.engine().post(repair, null).trees("Nodes")) {
-            for (JsonObject each : node.trees("Differences")) {
-                say.accept("fixed  %s (found: %s)".formatted(each.text("What"), each.text("Found")));
+            for (JsonObject difference : node.trees("Differences")) {
+                report.accept("fixed  %s (found: %s)".formatted(difference.text("What"), difference.text("Found")));
             }
         }
     }
@@ -143,8 +143,8 @@ public final class DoctorCommand implements Subcommand.Action {
     }
 
     /// A daemon that hangs is what this command must report, not share.
-    private static <T> T callWithTimeout(Callable<T> question) throws IOException {
-        var response = new FutureTask<>(question);
+    private static <T> T callWithTimeout(Callable<T> request) throws IOException {
+        var response = new FutureTask<>(request);
         Thread.ofPlatform().daemon().start(response);
         try {
             return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -160,7 +160,7 @@ public final class DoctorCommand implements Subcommand.Action {
     /// Only what was observed gets a line, because a line without a problem says ok.
     ///
     /// @return whether the node is in a swarm of which it knows only itself
-    private boolean runDaemonChecks(EngineClient engine, boolean isHere, Map<String, List<Finding>> checks) throws IOException {
+    private boolean runDaemonChecks(EngineClient engine, boolean isLocal, Map<String, List<Finding>> checks) throws IOException {
         ProblemList list = callWithTimeout(() -> ProblemList.read(engine, true))
                 .orElseThrow(() -> new IOException("this daemon lists no problems: it is Docker, or an older Panal"));
         boolean isInSwarm = !list.node().isEmpty();
@@ -189,9 +189,9 @@ public final class DoctorCommand implements Subcommand.Action {
                                 .toList());
             }
         }
-        if (isHere
+        if (isLocal
                 && checks.getOrDefault("daemon", List.of()).isEmpty()
-                && callWithTimeout(() -> engine.get(OWN_NETWORKS)).isTrue("OpenRouter")) {
+                && callWithTimeout(() -> engine.get(LOCAL_NETWORK_CHECK)).isTrue("OpenRouter")) {
             add(
                     checks,
                     "networks",
@@ -204,7 +204,7 @@ public final class DoctorCommand implements Subcommand.Action {
                 .filter(problem -> problem.text("Object.ID").equals(list.node()))
                 .filter(problem -> problem.text("Kind").equals("disk"))
                 .anyMatch(problem -> problem.text("Severity").equals("critical"));
-        if (isHere
+        if (isLocal
                 && !hasBadDisk
                 && list.isOfSwarm()
                 && checks.getOrDefault("leader", List.of()).isEmpty()) {
@@ -274,7 +274,7 @@ public final class DoctorCommand implements Subcommand.Action {
     }
 
     private static List<Map<String, @Nullable Object>> toJson(Map<String, List<Finding>> checks, Session session) {
-        List<Map<String, @Nullable Object>> shown = new ArrayList<>();
+        List<Map<String, @Nullable Object>> results = new ArrayList<>();
         checks.forEach((name, findings) -> {
             List<Map<String, @Nullable Object>> found = new ArrayList<>();
             for (Finding finding : findings) {
@@ -290,8 +290,8 @@ public final class DoctorCommand implements Subcommand.Action {
             check.put("Check", name);
             check.put("OK", findings.stream().allMatch(Finding::isNote));
             check.put("Found", found);
-            shown.add(check);
+            results.add(check);
         });
-        return shown;
+        return results;
     }
 }

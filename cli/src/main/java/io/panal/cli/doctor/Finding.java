@@ -10,8 +10,8 @@ import java.util.Optional;
 /// @param listed its entry in the daemon's list of problems; empty if this command has found it on its host
 /// @param cause the id of the listed problem from which it follows
 record Finding(String description, String remedy, JsonObject listed, Optional<String> cause) {
-    Finding(String what, String cure) {
-        this(what, cure, JsonObject.empty(), Optional.empty());
+    Finding(String description, String remedy) {
+        this(description, remedy, JsonObject.empty(), Optional.empty());
     }
 
     boolean isNote() {

@@ -10,15 +10,15 @@ import java.util.regex.Pattern;
 /// Checks a host's clock, disk and programs.
 final class HostChecks {
     /// Percent. With less free space, the next image may fill the disk.
-    private static final int LEAST_FREE = 5;
+    private static final int FREE_PERCENT_MIN = 5;
 
-    private static final Map<String, String> PROGRAMS = new TreeMap<>(
+    private static final Map<String, String> PACKAGES_BY_PROGRAM = new TreeMap<>(
             Map.of("containerd", "containerd", "runc", "runc", "nft", "nftables", "ip", "iproute2", "rsync", "rsync"));
 
-    private static final Pattern RUNC = Pattern.compile("runc version (\\S+)");
+    private static final Pattern RUNC_VERSION = Pattern.compile("runc version (\\S+)");
 
     /// runc's advisories of 5 November 2025, fixed in 1.2.8, 1.3.3 and 1.4.0-rc.3.
-    private static final List<String> ESCAPES = List.of("CVE-2025-31133", "CVE-2025-52565", "CVE-2025-52881");
+    private static final List<String> RUNC_ESCAPE_CVES = List.of("CVE-2025-31133", "CVE-2025-52565", "CVE-2025-52881");
 
     private static final String UNSAFE_RUNC =
             "(0|1\\.[01]|1\\.2\\.[0-7]|1\\.3\\.[0-2]|1\\.4\\.0[-~]rc\\.?[12])(\\D.*)?";
@@ -27,8 +27,8 @@ final class HostChecks {
 
     /// Certificates have a validity period, and a correct clock makes the logs of several nodes comparable.
     static List<Finding> checkClock(InspectedHost host) {
-        InspectedHost.Outcome asked = host.run("timedatectl", "show", "--property=NTPSynchronized", "--value");
-        return asked.out().strip().equals("no")
+        InspectedHost.Outcome outcome = host.run("timedatectl", "show", "--property=NTPSynchronized", "--value");
+        return outcome.out().strip().equals("no")
                 ? List.of(new Finding("the clock is not synchronised", "timedatectl set-ntp true"))
                 : List.of();
     }
@@ -47,11 +47,11 @@ final class HostChecks {
                     "dmesg says why; repair the file system"));
         }
         int room = parseUsedPercent(host.run("df", "-P", place));
-        if (room > 100 - LEAST_FREE) {
+        if (room > 100 - FREE_PERCENT_MIN) {
             findings.add(new Finding("the disk of %s is %d %% full".formatted(data, room), clean));
         }
         int files = parseUsedPercent(host.run("df", "-P", "-i", place));
-        if (files > 100 - LEAST_FREE) {
+        if (files > 100 - FREE_PERCENT_MIN) {
             findings.add(new Finding(
                     "%d %% of the inodes of %s are in use: soon no file can be created, although there is free space"
                             .formatted(files, data),
@@ -73,7 +73,7 @@ final class HostChecks {
 
     static List<Finding> checkPrograms(InspectedHost host) {
         List<Finding> findings = new ArrayList<>();
-        PROGRAMS.forEach((program, debian) -> {
+        PACKAGES_BY_PROGRAM.forEach((program, debian) -> {
             if (host.run(program, "--version").isMissing()
                     && host.run("/usr/sbin/" + program, "--version").isMissing()) {
                 findings.add(new Finding("the program %s is missing".formatted(program), "apt-get install " + debian));
@@ -85,22 +85,22 @@ final class HostChecks {
 
     /// Distributions add fixes to old versions. Only their changelog can tell, and only if it names the advisory.
     static List<Finding> checkRunc(InspectedHost host) {
-        String said = host.run("runc", "--version").out()
+        String versionOutput = host.run("runc", "--version").out()
                 + host.run("/usr/sbin/runc", "--version").out();
-        Matcher version = RUNC.matcher(said);
+        Matcher version = RUNC_VERSION.matcher(versionOutput);
         if (!version.find() || !version.group(1).matches(UNSAFE_RUNC)) {
             return List.of();
         }
         String changes =
                 host.run("zcat", "/usr/share/doc/runc/changelog.Debian.gz").out();
-        List<String> open =
-                ESCAPES.stream().filter(each -> !changes.contains(each)).toList();
-        return open.isEmpty()
+        List<String> unfixed =
+                RUNC_ESCAPE_CVES.stream().filter(cve -> !changes.contains(cve)).toList();
+        return unfixed.isEmpty()
                 ? List.of()
                 : List.of(
                         new Finding(
                                 "runc %s lets a hostile image or container escape to this host (%s), unless your distribution has added the fixes without naming them"
-                                        .formatted(version.group(1), String.join(", ", open)),
+                                        .formatted(version.group(1), String.join(", ", unfixed)),
                                 "install runc 1.2.8, 1.3.3, 1.4.0 or a later one of these series: from your distribution, or as /usr/local/sbin/runc from runc's releases; or install crun 1.27 or later, and restart the daemon; until then, run only images that you trust"));
     }
 }

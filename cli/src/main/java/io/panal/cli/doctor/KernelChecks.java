@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 
 /// Checks the kernel's features. Some can only be tested by using them, in a temporary network namespace.
 final class KernelChecks {
-    private static final List<String> GROUPS = List.of("cpu", "memory", "pids");
-    private static final String MODULES =
+    private static final List<String> REQUIRED_CONTROLLERS = List.of("cpu", "memory", "pids");
+    private static final String MODPROBE_REMEDY =
             "modprobe %1$s; if it does not exist, install all kernel modules (Ubuntu: linux-modules-extra-$(uname -r))";
 
     private KernelChecks() {}
@@ -28,7 +28,7 @@ final class KernelChecks {
         if (host.lines("/proc/filesystems").stream()
                         .noneMatch(line -> line.strip().endsWith("overlay"))
                 && !host.run("modprobe", "-n", "overlay").isSuccess()) {
-            findings.add(new Finding("the kernel has no overlayfs: images cannot run", MODULES.formatted("overlay")));
+            findings.add(new Finding("the kernel has no overlayfs: images cannot run", MODPROBE_REMEDY.formatted("overlay")));
         }
         if (!isRoot(host)) {
             return findings;
@@ -45,14 +45,14 @@ final class KernelChecks {
                 })
                 .forEach(device -> findings.add(new Finding(
                         "the kernel has no %s devices: networks do not work".formatted(device.getFirst()),
-                        MODULES.formatted(device.getFirst()))));
+                        MODPROBE_REMEDY.formatted(device.getFirst()))));
         return findings;
     }
 
     static List<Finding> checkNftables(InspectedHost host) {
         return isRoot(host) && isRefused(host.run("unshare", "--net", "--", "nft", "add", "table", "inet", "doctor"))
                 ? List.of(new Finding(
-                        "the kernel has no nf_tables: ports cannot be published", MODULES.formatted("nf_tables")))
+                        "the kernel has no nf_tables: ports cannot be published", MODPROBE_REMEDY.formatted("nf_tables")))
                 : List.of();
     }
 
@@ -69,7 +69,7 @@ final class KernelChecks {
         List<String> unified = host.lines("/sys/fs/cgroup/cgroup.controllers").stream()
                 .flatMap(line -> Arrays.stream(line.split(" ", -1)))
                 .toList();
-        List<String> missing = GROUPS.stream()
+        List<String> missing = REQUIRED_CONTROLLERS.stream()
                 .filter(group -> !unified.contains(group) && !host.has("/sys/fs/cgroup/" + group))
                 .toList();
         return missing.isEmpty()

@@ -6,7 +6,7 @@ import java.util.List;
 
 /// Finds other programs on a node's ports.
 final class PortChecks {
-    private static final String DAEMON = "io.panal.program.Main";
+    private static final String DAEMON_MAIN_CLASS = "io.panal.program.Main";
 
     /// @param purpose the port's purpose
     /// @param option chooses another port
@@ -26,7 +26,7 @@ final class PortChecks {
         for (Port port : PORTS) {
             if (owners.find(port.protocol(), port.number()).orElse(null) instanceof PortOwners.Owner.Program program
                     && !String.join(" ", host.lines("/proc/%d/cmdline".formatted(program.id())))
-                            .contains(DAEMON)) {
+                            .contains(DAEMON_MAIN_CLASS)) {
                 findings.add(new Finding(
                         "port %d/%s, for %s, is in use by %s"
                                 .formatted(port.number(), port.protocol(), port.purpose(), program.description()),

@@ -21,9 +21,9 @@ final class CopyCommand implements Subcommand.Action {
             -r, --recursive   Copy files recursively
             """;
     /// Packs one path under its last name.
-    private static final String PACK = "cd \"$(dirname \"$1\")\" && exec tar -cf - \"$(basename \"$1\")\"";
+    private static final String PACK_SCRIPT = "cd \"$(dirname \"$1\")\" && exec tar -cf - \"$(basename \"$1\")\"";
     /// Unpacks into an existing directory, or under a new name.
-    private static final String UNPACK = """
+    private static final String UNPACK_SCRIPT = """
             set -e
             if [ -d "$1" ]; then cd "$1" && exec tar -xf - --no-same-owner; fi
             mkdir -p "$(dirname "$1")"
@@ -64,9 +64,9 @@ final class CopyCommand implements Subcommand.Action {
         if (lastName == null) {
             throw CommandFailure.because("scp: %s: not a file or directory with a name".formatted(source.path()));
         }
-        var pack = command(machines, source, List.of("/bin/sh", "-c", PACK, "scp", source.path()));
+        var pack = command(machines, source, List.of("/bin/sh", "-c", PACK_SCRIPT, "scp", source.path()));
         var unpack =
-                command(machines, target, List.of("/bin/sh", "-c", UNPACK, "scp", target.path(), lastName.toString()));
+                command(machines, target, List.of("/bin/sh", "-c", UNPACK_SCRIPT, "scp", target.path(), lastName.toString()));
         session.out().flush();
         var steps = ProcessBuilder.startPipeline(List.of(
                 new ProcessBuilder(pack).redirectError(ProcessBuilder.Redirect.INHERIT),

@@ -154,13 +154,13 @@ final class CreateCommand implements Subcommand.Action {
     /// Values from options, or from docker-machine's environment variables.
     record Settings(Arguments arguments, Session session) {
         /// The option, its other name, the variable, or the default, in this order.
-        String text(String flag, String otherName, String variable, String otherwise) {
-            return arguments.has(flag) ? arguments.text(flag) : text(otherName, variable, otherwise);
+        String text(String flag, String alias, String variable, String defaultValue) {
+            return arguments.has(flag) ? arguments.text(flag) : text(alias, variable, defaultValue);
         }
 
-        String text(String flag, String variable, String otherwise) {
+        String text(String flag, String variable, String defaultValue) {
             var fromEnvironment = session.variable(variable);
-            return arguments.text(flag, fromEnvironment.isEmpty() ? otherwise : fromEnvironment);
+            return arguments.text(flag, fromEnvironment.isEmpty() ? defaultValue : fromEnvironment);
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.Set;
 final class Drivers {
     private static final String QEMU = "qemu";
     private static final String VIRTUALBOX = "virtualbox";
-    private static final Set<String> HARDWARE =
+    private static final Set<String> HARDWARE_OPTIONS =
             Set.of("cidr", "cpus", "cpu-count", "memory", "disk-size", "hostonly-cidr");
 
     private Drivers() {}
@@ -57,7 +57,7 @@ final class Drivers {
 
     private static String refusal(String flag, String driver) {
         var isGeneric = driver.equals(Driver.Generic.NAME);
-        if (isGeneric && HARDWARE.contains(flag.replaceFirst("^virtualbox-", ""))) {
+        if (isGeneric && HARDWARE_OPTIONS.contains(flag.replaceFirst("^virtualbox-", ""))) {
             return "the driver generic cannot change an existing server's hardware";
         }
         if (flag.startsWith("generic-") && !isGeneric) {

@@ -37,7 +37,7 @@ final class GenericOptions {
         if (host.isEmpty()) {
             throw new MachineFailure("generic driver requires the --generic-ip-address option");
         }
-        var port = settings.text("generic-ssh-port", "GENERIC_SSH_PORT", Integer.toString(SshLogin.USUAL_PORT));
+        var port = settings.text("generic-ssh-port", "GENERIC_SSH_PORT", Integer.toString(SshLogin.DEFAULT_PORT));
         if (!port.matches("\\d{1,5}") || Integer.parseInt(port) > 65_535) {
             throw new MachineFailure("invalid value \"%s\" for generic-ssh-port: a port is 1 to 65535".formatted(port));
         }

@@ -36,11 +36,11 @@ final class ListCommand implements Subcommand.Action {
             -q, --quiet           Enable quiet mode
             -t, --timeout int     Timeout in seconds, default to 10s
             """;
-    private static final String KIND = "commands.HostListItem";
+    private static final String GO_TYPE_NAME = "commands.HostListItem";
     private static final String TABLE = "table";
     private static final String DEFAULT_TABLE =
             "table {{.Name}}\t{{.Active}}\t{{.DriverName}}\t{{.State}}\t{{.URL}}\t{{.Swarm}}\t{{.DockerVersion}}\t{{.Error}}";
-    private static final int LEAST_WIDTH = 5;
+    private static final int COLUMN_WIDTH_MIN = 5;
     private static final int GUTTER = 3;
     private static final int DEFAULT_TIMEOUT_SECONDS = 10;
 
@@ -65,27 +65,27 @@ final class ListCommand implements Subcommand.Action {
             return 0;
         }
         var listings = queryMachines(machines, Duration.ofSeconds(Math.max(seconds, 1)));
-        var shown = listings.stream().filter(filters::accept).toList();
+        var matching = listings.stream().filter(filters::accept).toList();
         if (arguments.isOn("quiet")) {
-            shown.forEach(listing -> session.out().println(listing.name()));
+            matching.forEach(listing -> session.out().println(listing.name()));
             return 0;
         }
-        session.out().print(render(arguments.text("format", DEFAULT_TABLE), shown, session.variable("DOCKER_HOST")));
+        session.out().print(render(arguments.text("format", DEFAULT_TABLE), matching, session.variable("DOCKER_HOST")));
         return 0;
     }
 
     private static List<MachineListing> queryMachines(Machines machines, Duration timeout)
             throws CommandFailure, IOException {
-        var asked = new LinkedHashMap<MachineName, Future<MachineListing>>();
+        var queries = new LinkedHashMap<MachineName, Future<MachineListing>>();
         var listings = new ArrayList<MachineListing>();
         // Do not close this: an engine that does not answer must not delay the list. Its thread ends with the
         // program.
         var threads = CommandThreads.perTask();
         for (var name : machines.names()) {
-            asked.put(name, threads.submit(() -> machines.listing(name, timeout)));
+            queries.put(name, threads.submit(() -> machines.listing(name, timeout)));
         }
         var deadline = System.nanoTime() + timeout.toNanos();
-        for (var entry : asked.entrySet()) {
+        for (var entry : queries.entrySet()) {
             try {
                 listings.add(entry.getValue().get(Math.max(deadline - System.nanoTime(), 1), TimeUnit.NANOSECONDS));
             } catch (TimeoutException late) {
@@ -114,12 +114,12 @@ final class ListCommand implements Subcommand.Action {
         var template = FormatTemplates.parse(text.replace("\\t", "\t").replace("\\n", "\n"));
         var out = new StringBuilder();
         if (isTable) {
-            out.append(template.renderHeader(new Row(KIND, headers()))).append('\n');
+            out.append(template.renderHeader(new Row(GO_TYPE_NAME, headers()))).append('\n');
         }
         for (var listing : listings) {
-            out.append(template.render(new Row(KIND, row(listing, dockerHost)))).append('\n');
+            out.append(template.render(new Row(GO_TYPE_NAME, row(listing, dockerHost)))).append('\n');
         }
-        return isTable ? Columns.align(out.toString(), LEAST_WIDTH, GUTTER) : out.toString();
+        return isTable ? Columns.align(out.toString(), COLUMN_WIDTH_MIN, GUTTER) : out.toString();
     }
 
     private static Map<String, @Nullable Object> headers() {

@@ -50,7 +50,7 @@ public final class MachineCommand {
     /// `machine` with all subcommands, which are created when they are needed.
     public static Subcommand command() {
         return new Subcommand.Group(
-                "panal machine", SUMMARY, NAMES, MachineCommand::find, Storages.OPTION + UNUSED_OPTIONS);
+                "panal machine", SUMMARY, NAMES, MachineCommand::find, Storages.STORAGE_PATH_OPTION + UNUSED_OPTIONS);
     }
 
     private static Optional<Subcommand> find(String name) {
@@ -92,7 +92,7 @@ public final class MachineCommand {
                     var words = new ArrayList<>(List.of("help"));
                     words.addAll(arguments.operands());
                     var root = CommandUsage.of(
-                            "panal machine", "[OPTIONS] COMMAND", SUMMARY, Storages.OPTION + UNUSED_OPTIONS, Arity.ANY);
+                            "panal machine", "[OPTIONS] COMMAND", SUMMARY, Storages.STORAGE_PATH_OPTION + UNUSED_OPTIONS, Arity.ANY);
                     var sections = new CommandLine.Sections(List.of("Commands"), List.of(NAMES));
                     return new CommandLine(root, sections, MachineCommand::find).run(words, session);
                 });

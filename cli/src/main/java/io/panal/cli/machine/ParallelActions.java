@@ -23,14 +23,14 @@ final class ParallelActions {
 
     /// Runs the action on all machines. After the last has finished, it throws an exception with a line for each
     /// failure.
-    static void apply(List<MachineName> names, MachineAction deed) throws CommandFailure {
-        var deeds = new ArrayList<Future<String>>();
+    static void apply(List<MachineName> names, MachineAction action) throws CommandFailure {
+        var futures = new ArrayList<Future<String>>();
         var reasons = new ArrayList<String>();
         try (var threads = CommandThreads.perTask()) {
             for (var name : names) {
-                deeds.add(threads.submit(() -> runAndCaptureError(name, deed)));
+                futures.add(threads.submit(() -> runAndCaptureError(name, action)));
             }
-            for (var done : deeds) {
+            for (var done : futures) {
                 var reason = done.get();
                 if (!reason.isEmpty()) {
                     reasons.add(reason);
@@ -47,9 +47,9 @@ final class ParallelActions {
         }
     }
 
-    private static String runAndCaptureError(MachineName name, MachineAction deed) {
+    private static String runAndCaptureError(MachineName name, MachineAction action) {
         try {
-            deed.apply(name);
+            action.apply(name);
             return "";
         } catch (IOException failure) {
             return String.valueOf(failure.getMessage());

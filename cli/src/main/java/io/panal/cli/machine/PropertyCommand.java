@@ -18,10 +18,10 @@ final class PropertyCommand implements Subcommand.Action {
     private static final String NAMES = "[OPTIONS] [NAME...]";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private final Property fact;
+    private final Property property;
 
-    private PropertyCommand(Property fact) {
-        this.fact = fact;
+    private PropertyCommand(Property property) {
+        this.property = property;
     }
 
     @FunctionalInterface
@@ -67,15 +67,15 @@ final class PropertyCommand implements Subcommand.Action {
                 });
     }
 
-    private static Subcommand command(String name, String summary, Property fact) {
-        return new Subcommand.Leaf(Storages.usage(name, NAMES, summary, "", Arity.ANY), new PropertyCommand(fact));
+    private static Subcommand command(String name, String summary, Property property) {
+        return new Subcommand.Leaf(Storages.usage(name, NAMES, summary, "", Arity.ANY), new PropertyCommand(property));
     }
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         var machines = Storages.open(arguments, session);
         for (var name : Storages.selectMachines(arguments, machines)) {
-            session.out().println(fact.read(name, machines));
+            session.out().println(property.read(name, machines));
         }
         return 0;
     }

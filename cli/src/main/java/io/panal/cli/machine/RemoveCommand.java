@@ -86,9 +86,9 @@ final class RemoveCommand implements Subcommand.Action {
         }
     }
 
-    private static void remove(List<MachineName> names, Session session, ParallelActions.MachineAction deed) throws CommandFailure {
+    private static void remove(List<MachineName> names, Session session, ParallelActions.MachineAction action) throws CommandFailure {
         ParallelActions.apply(names, name -> {
-            deed.apply(name);
+            action.apply(name);
             session.out().println("Successfully removed " + name);
             session.out().flush();
         });

@@ -14,8 +14,8 @@ import java.util.List;
 /// Machines of namespaces need neither an SSH server nor keys: whoever may run this command is root on their host.
 final class ShellCommand implements Subcommand.Action {
     /// Bash if the host has it, as for root's login shell.
-    private static final String LOGIN = "[ -x /bin/bash ] && exec /bin/bash -l; exec /bin/sh -l";
-    private static final String RUN = "[ -x /bin/bash ] && exec /bin/bash -c \"$1\"; exec /bin/sh -c \"$1\"";
+    private static final String LOGIN_SCRIPT = "[ -x /bin/bash ] && exec /bin/bash -l; exec /bin/sh -l";
+    private static final String RUN_SCRIPT = "[ -x /bin/bash ] && exec /bin/bash -c \"$1\"; exec /bin/sh -c \"$1\"";
 
     private ShellCommand() {}
 
@@ -49,8 +49,8 @@ final class ShellCommand implements Subcommand.Action {
                 terminal,
                 environment,
                 words.isEmpty()
-                        ? List.of("/bin/sh", "-c", LOGIN)
-                        : List.of("/bin/sh", "-c", RUN, "ssh", String.join(" ", words)));
+                        ? List.of("/bin/sh", "-c", LOGIN_SCRIPT)
+                        : List.of("/bin/sh", "-c", RUN_SCRIPT, "ssh", String.join(" ", words)));
         session.out().flush();
         return StandardStreams.runInForeground(command);
     }

@@ -19,14 +19,14 @@ final class Storages {
     /// The default machine, as in docker-machine.
     private static final String DEFAULT_NAME = "default";
 
-    static final String OPTION =
+    static final String STORAGE_PATH_OPTION =
             "-s, --storage-path string   Configures storage path [$MACHINE_STORAGE_PATH] (default \"/var/lib/panal-machines\")\n";
 
     private Storages() {}
 
     /// A command's usage with the common options.
     static CommandUsage usage(String name, String operands, String summary, String options, Arity arity) {
-        return CommandUsage.of("panal machine " + name, operands, summary, options + OPTION, arity);
+        return CommandUsage.of("panal machine " + name, operands, summary, options + STORAGE_PATH_OPTION, arity);
     }
 
     static Machines open(Arguments arguments, Session session) throws IOException {

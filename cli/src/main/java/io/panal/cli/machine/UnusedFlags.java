@@ -48,12 +48,12 @@ final class UnusedFlags {
     static List<String> warnings(Arguments arguments) {
         var warnings = new ArrayList<String>();
         REASONS.forEach((kind, reason) -> {
-            var given = arguments.usage().flags().stream()
+            var ignoredFlags = arguments.usage().flags().stream()
                     .filter(flag -> flag.help().startsWith(kind) && arguments.has(flag.name()))
                     .map(flag -> "--" + flag.name())
                     .toList();
-            if (!given.isEmpty()) {
-                warnings.add("Warning: %s has no effect: %s".formatted(String.join(", ", given), reason));
+            if (!ignoredFlags.isEmpty()) {
+                warnings.add("Warning: %s has no effect: %s".formatted(String.join(", ", ignoredFlags), reason));
             }
         });
         return warnings;

@@ -115,13 +115,13 @@ final class NetworkCreate implements Subcommand.Action {
     }
 
     private static Map.Entry<String, JsonObject> findContainingSubnet(
-            String what, String address, Map<String, JsonObject> configurations) throws CommandFailure {
+            String optionName, String address, Map<String, JsonObject> configurations) throws CommandFailure {
         for (Map.Entry<String, JsonObject> configuration : configurations.entrySet()) {
             if (contains(configuration.getKey(), address)) {
                 return configuration;
             }
         }
-        throw CommandFailure.because("no matching subnet for %s %s".formatted(what, address));
+        throw CommandFailure.because("no matching subnet for %s %s".formatted(optionName, address));
     }
 
     private static boolean contains(String subnet, String address) {

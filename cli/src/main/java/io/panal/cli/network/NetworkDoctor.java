@@ -48,28 +48,28 @@ final class NetworkDoctor implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         boolean fix = arguments.isOn("fix");
         String format = arguments.text("format");
-        boolean talks = format.isEmpty() || format.startsWith("table");
+        boolean isTable = format.isEmpty() || format.startsWith("table");
         Map<String, List<String>> limit = arguments.has("node") ? Map.of("node", arguments.all("node")) : Map.of();
         if (fix) {
-            JsonObject mended = session.engine()
+            JsonObject repaired = session.engine()
                     .post(RequestPath.of(Operation.NETWORK_REPAIR).filters(limit), null);
-            print(session, talks ? "Repaired:" : "", format, rows(mended, true));
+            print(session, isTable ? "Repaired:" : "", format, rows(repaired, true));
         }
         JsonObject found =
                 session.engine().get(RequestPath.of(Operation.NETWORK_CHECK).filters(limit));
         List<JsonObject> nodes = found.trees("Nodes");
         List<Map<String, @Nullable Object>> differences = rows(found, false);
-        print(session, talks && fix ? "Remaining differences:" : "", format, differences);
-        boolean troubled = printNodeErrors(session, nodes);
+        print(session, isTable && fix ? "Remaining differences:" : "", format, differences);
+        boolean hasErrors = printNodeErrors(session, nodes);
         if (found.text("Scope").equals("node") && !nodes.getFirst().text("ID").isEmpty()) {
             session.err()
                     .println(
                             "This node is not a manager, so it checked only its own networks; a manager checks all nodes.");
         }
-        if (!differences.isEmpty() || troubled) {
+        if (!differences.isEmpty() || hasErrors) {
             return 1;
         }
-        if (talks) {
+        if (isTable) {
             session.out().println(noDifferencesMessage(nodes));
         }
         return 0;
@@ -104,18 +104,18 @@ final class NetworkDoctor implements Subcommand.Action {
         return node.text("Hostname").isEmpty() ? node.text("ID") : node.text("Hostname");
     }
 
-    private static List<Map<String, @Nullable Object>> rows(JsonObject response, boolean mended) {
+    private static List<Map<String, @Nullable Object>> rows(JsonObject response, boolean isRepaired) {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (JsonObject node : response.trees("Nodes")) {
-            for (JsonObject each : node.trees("Differences")) {
+            for (JsonObject difference : node.trees("Differences")) {
                 rows.add(Map.of(
                         "Node", name(node),
                         "NodeID", node.text("ID"),
-                        "Where", each.text("Where"),
-                        "What", each.text("What"),
-                        "Found", each.text("Found"),
-                        "Wanted", each.text("Wanted"),
-                        "Mended", Boolean.toString(mended)));
+                        "Where", difference.text("Where"),
+                        "What", difference.text("What"),
+                        "Found", difference.text("Found"),
+                        "Wanted", difference.text("Wanted"),
+                        "Mended", Boolean.toString(isRepaired)));
             }
         }
         return rows;

@@ -50,15 +50,15 @@ final class NodeRebalance implements Subcommand.Action {
             printMoves(plan.trees("Moves"), session);
         } else {
             // The leader plans again, so its moves are shown. An earlier rebalance that still runs is among them.
-            Set<String> over = engine.list(path).stream()
+            Set<String> finishedEarlier = engine.list(path).stream()
                     .filter(one -> !one.isTrue("UnderWay"))
                     .map(NodeRebalance::identity)
                     .collect(Collectors.toSet());
             var _ = engine.post(path(Operation.REBALANCE_BEGIN, arguments), null);
-            List<JsonObject> begun = listCurrentRebalances(engine, path, over);
+            List<JsonObject> begun = listCurrentRebalances(engine, path, finishedEarlier);
             printMoves(moves(begun), session);
             if (!arguments.isOn("detach") && !begun.isEmpty()) {
-                reportOutcome(follow(session, path, over), session);
+                reportOutcome(follow(session, path, finishedEarlier), session);
             }
         }
         if (plan.isTrue("Partial")) {
@@ -75,10 +75,10 @@ final class NodeRebalance implements Subcommand.Action {
         return rebalance.text("Service") + " " + rebalance.text("StartedAt");
     }
 
-    private static List<JsonObject> listCurrentRebalances(EngineClient engine, RequestPath path, Set<String> over)
+    private static List<JsonObject> listCurrentRebalances(EngineClient engine, RequestPath path, Set<String> finishedEarlier)
             throws IOException {
         return engine.list(path).stream()
-                .filter(one -> !over.contains(identity(one)))
+                .filter(one -> !finishedEarlier.contains(identity(one)))
                 .toList();
     }
 
@@ -96,14 +96,14 @@ final class NodeRebalance implements Subcommand.Action {
     }
 
     /// Prints each change of a move, until all rebalances have ended.
-    private static List<JsonObject> follow(Session session, RequestPath path, Set<String> over)
+    private static List<JsonObject> follow(Session session, RequestPath path, Set<String> finishedEarlier)
             throws CommandFailure, IOException {
-        Map<String, String> said = new HashMap<>();
+        Map<String, String> lastLineByTask = new HashMap<>();
         while (true) {
-            List<JsonObject> now = listCurrentRebalances(session.engine(), path, over);
+            List<JsonObject> now = listCurrentRebalances(session.engine(), path, finishedEarlier);
             for (JsonObject move : moves(now)) {
                 String line = describeMove(move);
-                if (!line.isEmpty() && !line.equals(said.put(move.text("Task"), line))) {
+                if (!line.isEmpty() && !line.equals(lastLineByTask.put(move.text("Task"), line))) {
                     session.out().println(move.text("Task") + ": " + line);
                 }
             }

@@ -23,7 +23,7 @@ import java.util.Optional;
 /// `node what-if`: what the death or the drain of a node would do.
 final class NodeWhatIf implements Subcommand.Action {
     /// Each command ends with 1 if it cannot ask.
-    private static final int DOES_NOT_SURVIVE = 2;
+    private static final int OUTAGE_EXIT_CODE = 2;
 
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal node what-if",
@@ -69,7 +69,7 @@ final class NodeWhatIf implements Subcommand.Action {
                         .allMatch(forecast ->
                                 arguments.isOn("strict") ? isHarmless(forecast) : forecast.isTrue("Survives"))
                 ? 0
-                : DOES_NOT_SURVIVE;
+                : OUTAGE_EXIT_CODE;
     }
 
     /// Says what a drain will harm. It asks the user nothing, and never keeps a drain from happening.

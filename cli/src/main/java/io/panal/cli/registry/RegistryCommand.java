@@ -86,19 +86,19 @@ public final class RegistryCommand implements Subcommand.Action {
                         && node.text("Status.State").equals("ready"));
     }
 
-    /// @param keeper the node that stores the images; empty closes the registry
+    /// @param nodeId the node that stores the images; empty closes the registry
     /// @return the registry's state on the daemon's node
-    private static JsonObject assignStorageNode(EngineClient engine, String keeper) throws IOException {
+    private static JsonObject assignStorageNode(EngineClient engine, String nodeId) throws IOException {
         JsonObject swarm = engine.get(Operation.SWARM_INSPECT);
         Map<String, @Nullable Object> labels = new TreeMap<>(swarm.strings("Spec.Labels"));
-        if (keeper.isEmpty()) {
+        if (nodeId.isEmpty()) {
             labels.remove(LABEL);
         } else {
-            labels.put(LABEL, keeper);
+            labels.put(LABEL, nodeId);
         }
         JsonObject spec = swarm.tree("Spec").put("Labels", labels);
         engine.post(RequestPath.of(Operation.SWARM_UPDATE).with("version", swarm.number("Version.Index")), spec.map());
-        return engine.get(RequestPath.of(Operation.REGISTRY).with("keeper", keeper));
+        return engine.get(RequestPath.of(Operation.REGISTRY).with("keeper", nodeId));
     }
 
     private static int status(Session session) throws CommandFailure, IOException {
@@ -110,13 +110,13 @@ public final class RegistryCommand implements Subcommand.Action {
         return printStatus(session, now);
     }
 
-    private static int printStatus(Session session, JsonObject now) throws CommandFailure {
-        if (!now.text("Problem").isEmpty()) {
-            throw CommandFailure.because("the registry cannot be reached on this node: " + now.text("Problem"));
+    private static int printStatus(Session session, JsonObject registry) throws CommandFailure {
+        if (!registry.text("Problem").isEmpty()) {
+            throw CommandFailure.because("the registry cannot be reached on this node: " + registry.text("Problem"));
         }
         session.out()
                 .println("The swarm's registry is at %s on every node. Node %s stores the images."
-                        .formatted(now.text("Address"), storageNodeName(now)));
+                        .formatted(registry.text("Address"), storageNodeName(registry)));
         return 0;
     }
 
@@ -139,7 +139,7 @@ public final class RegistryCommand implements Subcommand.Action {
         return 0;
     }
 
-    private static String storageNodeName(JsonObject now) {
-        return now.text("Hostname").isEmpty() ? now.text("Keeper") : now.text("Hostname");
+    private static String storageNodeName(JsonObject registry) {
+        return registry.text("Hostname").isEmpty() ? registry.text("Keeper") : registry.text("Hostname");
     }
 }

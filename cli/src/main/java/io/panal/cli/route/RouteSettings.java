@@ -192,14 +192,14 @@ final class RouteSettings implements Subcommand.Action {
     }
 
     /// The manager that answers may itself be too old to refuse.
-    private static void requireRelease(EngineClient engine, String needed) throws CommandFailure, IOException {
-        Optional<JsonObject> older = findOlderNode(engine, needed);
-        if (older.isPresent()) {
+    private static void requireRelease(EngineClient engine, String minimumRelease) throws CommandFailure, IOException {
+        Optional<JsonObject> olderNode = findOlderNode(engine, minimumRelease);
+        if (olderNode.isPresent()) {
             throw CommandFailure.because("Traefik's files need Panal %s on all nodes, and %s runs %s: upgrade it first"
                     .formatted(
-                            needed,
-                            older.get().text("Description.Hostname"),
-                            older.get().text(NODE_RELEASE)));
+                            minimumRelease,
+                            olderNode.get().text("Description.Hostname"),
+                            olderNode.get().text(NODE_RELEASE)));
         }
     }
 
@@ -298,7 +298,7 @@ final class RouteSettings implements Subcommand.Action {
         return items.isEmpty() ? "none" : items.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
-    private static String yesOrNo(boolean isSo) {
-        return isSo ? "yes" : "no";
+    private static String yesOrNo(boolean value) {
+        return value ? "yes" : "no";
     }
 }

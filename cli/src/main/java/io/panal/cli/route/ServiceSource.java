@@ -28,7 +28,7 @@ import java.util.Optional;
 /// @param isLocal whether the sources of bind mounts are paths of this host
 record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, boolean isLocal) {
     /// The type of a mount whose source is its content.
-    static final String TEXT = "text";
+    static final String INLINE_MOUNT_TYPE = "text";
 
     static ServiceSource of(EngineClient engine, DaemonAddress address) throws IOException {
         return new ServiceSource(
@@ -135,7 +135,7 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
                         .resolve(use.text(use.has("target") ? "target" : "source"))
                         .toString();
                 if (file.has("content")) {
-                    mounts.add(mount(TEXT, file.text("content"), target));
+                    mounts.add(mount(INLINE_MOUNT_TYPE, file.text("content"), target));
                 } else {
                     mounts.add(
                             file.has("file")

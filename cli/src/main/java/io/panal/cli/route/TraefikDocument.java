@@ -25,10 +25,10 @@ import tools.jackson.dataformat.toml.TomlMapper;
 record TraefikDocument(String name, String text) {
     private static final Pattern VARIABLE = Pattern.compile("\\{\\{\\s*env\\s+[\"`](\\w+)[\"`]\\s*}}");
     /// The name of a config need not tell its format.
-    private static final Pattern TABLE = Pattern.compile(
+    private static final Pattern TOML_SYNTAX = Pattern.compile(
             "(?im)^(\\s*\\[\\[?(http|tls|tcp|udp|entrypoints|providers)[.\\]]|(http|tls|entrypoints|providers)[\\w.-]*\\s*=)");
     /// Go runs a template before anybody sees its comments.
-    private static final Pattern CONTROL =
+    private static final Pattern TEMPLATE_CONTROL =
             Pattern.compile("\\{\\{-?\\s*(if|range|with|define|block|template|end)\\b|\\{\\{-|-}}");
 
     /// The content, with its keys in lower case.
@@ -43,7 +43,7 @@ record TraefikDocument(String name, String text) {
         }
         try {
             boolean isToml = name.endsWith(".toml")
-                    || (!name.matches(".*\\.ya?ml") && TABLE.matcher(text).find());
+                    || (!name.matches(".*\\.ya?ml") && TOML_SYNTAX.matcher(text).find());
             return JsonObject.of(lowercaseKeys(
                     isToml
                             ? new TomlMapper().readValue(expanded.toString(), Map.class)
@@ -57,7 +57,7 @@ record TraefikDocument(String name, String text) {
 
     private static String expand(String line, String place, Map<String, String> environment) throws CommandFailure {
         if (line.matches("(?i)\\s*(#|defaultrule\\b).*")
-                && !CONTROL.matcher(line).find()) {
+                && !TEMPLATE_CONTROL.matcher(line).find()) {
             return line;
         }
         String expanded = VARIABLE.matcher(line)

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /// The files that Traefik's container sees, as far as this command can read them.
 final class TraefikMounts {
     private static final int BYTES_MAX = 1 << 20;
-    private static final String CONFIG = "config:";
+    private static final String CONFIG_PREFIX = "config:";
 
     private sealed interface Source {
         record Local(Path path) implements Source {}
@@ -40,17 +40,17 @@ final class TraefikMounts {
 
     private final NavigableMap<Path, Source> sources = new TreeMap<>();
     private final Optional<EngineClient> engine;
-    private final Path directory;
+    private final Path workingDirectory;
 
     TraefikMounts(JsonObject container, ServiceSource swarm) {
         engine = swarm.engine();
-        directory = Path.of("/").resolve(container.text("Dir"));
+        workingDirectory = Path.of("/").resolve(container.text("Dir"));
         for (JsonObject mount : container.trees("Mounts")) {
             String source = mount.text("Source");
             sources.put(
                     containerPath(mount.text("Target")),
                     switch (mount.text("Type")) {
-                        case ServiceSource.TEXT -> new Source.Text(source);
+                        case ServiceSource.INLINE_MOUNT_TYPE -> new Source.Text(source);
                         case "bind", "" ->
                             swarm.isLocal()
                                     ? new Source.Local(Path.of(source))
@@ -70,13 +70,13 @@ final class TraefikMounts {
 
     /// @param copy a path of this host, or `config:NAME`
     void replace(String target, String copy) throws CommandFailure {
-        boolean isConfig = copy.startsWith(CONFIG);
+        boolean isConfig = copy.startsWith(CONFIG_PREFIX);
         if (!isConfig && !Files.exists(Path.of(copy))) {
             throw CommandFailure.because("--traefik-file: there is no file " + copy);
         }
         sources.put(
                 containerPath(target),
-                isConfig ? new Source.Config(copy.substring(CONFIG.length())) : new Source.Local(Path.of(copy)));
+                isConfig ? new Source.Config(copy.substring(CONFIG_PREFIX.length())) : new Source.Local(Path.of(copy)));
     }
 
     /// Whether a mount has just this path.
@@ -157,7 +157,7 @@ final class TraefikMounts {
             throw unreadableError(target, "the config " + name);
         }
         return new TraefikDocument(
-                CONFIG + name, new String(Base64.getDecoder().decode(config.text("Spec.Data")), UTF_8));
+                CONFIG_PREFIX + name, new String(Base64.getDecoder().decode(config.text("Spec.Data")), UTF_8));
     }
 
     private static TraefikDocument readLocalFile(Path file, Path target) throws CommandFailure, IOException {
@@ -180,7 +180,7 @@ final class TraefikMounts {
     }
 
     private Path containerPath(String path) {
-        return directory.resolve(path).normalize();
+        return workingDirectory.resolve(path).normalize();
     }
 
     static CommandFailure unreadableError(Path target, String place) {

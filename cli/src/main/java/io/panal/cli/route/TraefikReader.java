@@ -119,16 +119,16 @@ final class TraefikReader {
     }
 
     /// @return the dynamic files among them, which take the place of all that Traefik names
-    private List<JsonObject> readFileOptions(List<String> named) throws CommandFailure, IOException {
+    private List<JsonObject> readFileOptions(List<String> fileOptions) throws CommandFailure, IOException {
         List<JsonObject> dynamic = new ArrayList<>();
-        for (String written : named) {
-            String[] parts = written.split("=", 2);
+        for (String fileOption : fileOptions) {
+            String[] parts = fileOption.split("=", 2);
             if (parts.length == 2) {
                 mounts.replace(parts[0], parts[1]);
                 continue;
             }
             var alone = new TraefikMounts(JsonObject.empty(), swarm);
-            alone.replace("/", written);
+            alone.replace("/", fileOption);
             for (TraefikDocument document : alone.readFiles("/")) {
                 JsonObject content = parse(document);
                 if (!content.has("entrypoints") && !content.has("providers")) {
@@ -154,8 +154,8 @@ final class TraefikReader {
         Map<String, String> flags = service.flags();
         String named = flags.getOrDefault("configfile", "");
         List<String> mounted = STATIC_FILES.stream().filter(mounts::isMounted).toList();
-        List<String> usual = mounted.stream().anyMatch(path -> path.startsWith("/etc/")) ? mounted : STATIC_FILES;
-        for (String path : named.isEmpty() ? usual : List.of(named)) {
+        List<String> defaultPaths = mounted.stream().anyMatch(path -> path.startsWith("/etc/")) ? mounted : STATIC_FILES;
+        for (String path : named.isEmpty() ? defaultPaths : List.of(named)) {
             Optional<TraefikDocument> file = mounts.readFile(path);
             if (file.isPresent()) {
                 return TraefikDocument.flatten(parse(file.get()).map());
@@ -235,9 +235,9 @@ final class TraefikReader {
     }
 
     /// In a file, a name without a provider means a middleware of the files.
-    private static Map<String, String> qualifyMiddlewareNames(Map<String, String> options, String list) {
+    private static Map<String, String> qualifyMiddlewareNames(Map<String, String> options, String listKey) {
         options.computeIfPresent(
-                list,
+                listKey,
                 (_, names) -> Stream.of(names.split(",", -1))
                         .map(String::strip)
                         .map(name -> name.isEmpty() || name.contains("@") ? name : name + TraefikFiles.PROVIDER)

@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
 
 /// Tells which slots of a service crash again and again, when they try next, and what the last task printed.
 final class CrashLoops {
-    private static final int MOST_SLOTS = 5;
+    private static final int REPORTED_SLOTS_MAX = 5;
     private static final int OUTPUT_LINES = 10;
-    private static final int LONGEST_LINE = 300;
+    private static final int LINE_LENGTH_MAX = 300;
 
     private final EngineClient engine;
     private final Instant now;
@@ -45,12 +45,12 @@ final class CrashLoops {
                 .toList();
         String name = service.text("Spec.Name");
         List<String> lines = new ArrayList<>();
-        for (JsonObject task : looping.subList(0, Math.min(MOST_SLOTS, looping.size()))) {
+        for (JsonObject task : looping.subList(0, Math.min(REPORTED_SLOTS_MAX, looping.size()))) {
             lines.add("%s.%s is in a crash loop: %d tasks in a row ended within a minute; %s"
                     .formatted(name, slotOrNodeId(task), task.number("CrashLoop.Count"), nextAttempt(task)));
         }
-        if (looping.size() > MOST_SLOTS) {
-            lines.add("%s: and %d more crash loops".formatted(name, looping.size() - MOST_SLOTS));
+        if (looping.size() > REPORTED_SLOTS_MAX) {
+            lines.add("%s: and %d more crash loops".formatted(name, looping.size() - REPORTED_SLOTS_MAX));
         }
         Set<String> places = looping.stream().map(CrashLoops::slotOrNodeId).collect(Collectors.toSet());
         Optional<JsonObject> last = tasks.stream()
@@ -113,7 +113,7 @@ final class CrashLoops {
         List<String> lines = new ArrayList<>();
         lines.add("The last output of %s, which ended with status %d:".formatted(name, code));
         // A container must not send commands to the user's terminal.
-        text.toString().lines().forEach(line -> lines.add("    " + Text.truncate(Printable.line(line), LONGEST_LINE)));
+        text.toString().lines().forEach(line -> lines.add("    " + Text.truncate(Printable.line(line), LINE_LENGTH_MAX)));
         return lines;
     }
 }

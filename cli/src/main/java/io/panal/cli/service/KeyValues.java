@@ -32,13 +32,13 @@ final class KeyValues {
     /// Variables from files and options. A later value replaces an earlier one and moves to the end.
     ///
     /// @param environment provides values for names without one
-    static List<String> environment(List<String> files, List<String> given, Variables environment)
+    static List<String> environment(List<String> files, List<String> pairs, Variables environment)
             throws CommandFailure {
         List<String> all = new ArrayList<>();
         for (String file : files) {
             all.addAll(readEnvFile(file, environment));
         }
-        for (String pair : given) {
+        for (String pair : pairs) {
             all.add(inheritValue(pair, environment));
         }
         List<String> last = new ArrayList<>();

@@ -17,16 +17,16 @@ import java.util.Map;
 public final class LogPrefixes {
     private final Session session;
     private final Arguments arguments;
-    private final int digits;
+    private final int slotDigits;
     private final NameLookups names;
     private final Map<String, String> origins = new HashMap<>();
     private String removedService = "";
 
-    /// @param digits how many digits the largest slot has
-    public LogPrefixes(Session session, Arguments arguments, int digits) throws CommandFailure {
+    /// @param slotDigits how many digits the largest slot has
+    public LogPrefixes(Session session, Arguments arguments, int slotDigits) throws CommandFailure {
         this.session = session;
         this.arguments = arguments;
-        this.digits = digits;
+        this.slotDigits = slotDigits;
         this.names = new NameLookups(session.engine(), !arguments.isOn("no-resolve"));
     }
 
@@ -67,7 +67,7 @@ public final class LogPrefixes {
             String slot = fetchSlot(task);
             String shownTask = arguments.isOn("no-trunc") ? task : Text.shortId(task);
             String id = arguments.isOn("no-task-ids") ? "" : "." + shownTask;
-            int padding = Math.max(0, digits - slot.length());
+            int padding = Math.max(0, slotDigits - slot.length());
             known = serviceName + "." + slot + id + "@" + nodeName + " ".repeat(padding);
             origins.put(task, known);
         }

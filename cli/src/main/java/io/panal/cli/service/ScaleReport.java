@@ -14,7 +14,7 @@ import java.util.stream.Gatherers;
 final class ScaleReport {
     private static final String BARS = "_▁▂▃▄▅▆▇█";
     private static final int COLUMNS = 60;
-    private static final int POINTS_A_MINUTE = 4;
+    private static final int POINTS_PER_MINUTE = 4;
 
     private ScaleReport() {}
 
@@ -31,7 +31,7 @@ final class ScaleReport {
         }
         List<JsonObject> points = status.trees("History.Points");
         if (points.size() > 1) {
-            text.append("\nThe last %d min:\n".formatted(Math.ceilDiv(points.size(), POINTS_A_MINUTE)))
+            text.append("\nThe last %d min:\n".formatted(Math.ceilDiv(points.size(), POINTS_PER_MINUTE)))
                     .append(formatSparkline(status.text("Measure").equals("cpu") ? "cores" : "requests", points, "Load"))
                     .append(formatSparkline("tasks", points, "Count"));
         }
@@ -50,9 +50,9 @@ final class ScaleReport {
                                         .collect(Collectors.joining("", "STEP\tTASKS\tREASON\n", ""))));
     }
 
-    private static String formatSparkline(String title, List<JsonObject> points, String member) {
+    private static String formatSparkline(String title, List<JsonObject> points, String field) {
         List<Double> values = points.stream()
-                .map(point -> point.decimal(member))
+                .map(point -> point.decimal(field))
                 .gather(Gatherers.windowFixed(Math.ceilDiv(points.size(), COLUMNS)))
                 .map(some -> Collections.max(some))
                 .toList();

@@ -49,72 +49,72 @@ final class ServiceCreate implements Subcommand.Action {
         return 0;
     }
 
-    private static SpecEditor buildSpec(Arguments given, Session session) throws CommandFailure, IOException {
+    private static SpecEditor buildSpec(Arguments arguments, Session session) throws CommandFailure, IOException {
         var spec = new SpecEditor(JsonObject.empty());
-        spec.tree().put("Name", given.text("name")).put("Labels", KeyValues.map(given.all("label")));
+        spec.tree().put("Name", arguments.text("name")).put("Labels", KeyValues.map(arguments.all("label")));
         spec.task().put("ForceUpdate", 0L);
-        JsonObject mode = parseMode(given);
-        applyContainerOptions(given, session, spec);
+        JsonObject mode = parseMode(arguments);
+        applyContainerOptions(arguments, session, spec);
         spec.task().make("Resources").make("Limits");
         spec.task().make("Resources.Reservations");
-        applyPlacementOptions(given, spec);
+        applyPlacementOptions(arguments, spec);
         spec.tree().put("Mode", mode);
         spec.tree().make("EndpointSpec").put("Mode", "vip");
-        spec.applyOptions(given);
-        SpecEditor.putAll(spec.tree().make("EndpointSpec"), "Ports", new PortOption(given, "publish").parseAll());
+        spec.applyOptions(arguments);
+        SpecEditor.putAll(spec.tree().make("EndpointSpec"), "Ports", new PortOption(arguments, "publish").parseAll());
         EngineClient engine = session.engine();
-        SpecEditor.putAll(spec.task(), "Networks", ObjectIds.networks(given, "network", engine));
-        SpecEditor.putAll(spec.container(), "Secrets", ObjectIds.resolveReferences(ObjectIds.Kind.SECRET, given, "secret", engine));
-        SpecEditor.putAll(spec.container(), "Configs", ObjectIds.resolveReferences(ObjectIds.Kind.CONFIG, given, "config", engine));
+        SpecEditor.putAll(spec.task(), "Networks", ObjectIds.networks(arguments, "network", engine));
+        SpecEditor.putAll(spec.container(), "Secrets", ObjectIds.resolveReferences(ObjectIds.Kind.SECRET, arguments, "secret", engine));
+        SpecEditor.putAll(spec.container(), "Configs", ObjectIds.resolveReferences(ObjectIds.Kind.CONFIG, arguments, "config", engine));
         return spec;
     }
 
-    private static void applyContainerOptions(Arguments given, Session session, SpecEditor spec) throws CommandFailure {
+    private static void applyContainerOptions(Arguments arguments, Session session, SpecEditor spec) throws CommandFailure {
         JsonObject container = spec.container();
-        List<String> operands = given.operands();
+        List<String> operands = arguments.operands();
         container.put("Image", operands.getFirst());
-        SpecEditor.put(container, "Labels", KeyValues.map(given.all("container-label")));
+        SpecEditor.put(container, "Labels", KeyValues.map(arguments.all("container-label")));
         SpecEditor.put(container, "Args", List.copyOf(operands.subList(1, operands.size())));
         SpecEditor.put(
                 container,
                 "Env",
-                KeyValues.environment(given.all("env-file"), ListOptions.variables(given, "env"), session::variable));
-        SpecEditor.put(container, "Groups", given.all("group"));
+                KeyValues.environment(arguments.all("env-file"), ListOptions.variables(arguments, "env"), session::variable));
+        SpecEditor.put(container, "Groups", arguments.all("group"));
         container.put("Init", false);
-        SpecEditor.putAll(container, "Mounts", new MountOption(given, "mount").parseAll());
-        SpecEditor.put(container, "Hosts", ListOptions.hosts(given, "host"));
+        SpecEditor.putAll(container, "Mounts", new MountOption(arguments, "mount").parseAll());
+        SpecEditor.put(container, "Hosts", ListOptions.hosts(arguments, "host"));
         JsonObject names = container.make("DNSConfig");
-        SpecEditor.put(names, "Nameservers", given.all("dns"));
-        SpecEditor.put(names, "Search", given.all("dns-search"));
-        SpecEditor.put(names, "Options", given.all("dns-option"));
-        SpecEditor.put(container, "Sysctls", KeyValues.map(given.all("sysctl")));
-        Set<String> added = ListOptions.capabilities(given.all("cap-add"));
-        Set<String> dropped = ListOptions.capabilities(given.all("cap-drop"));
+        SpecEditor.put(names, "Nameservers", arguments.all("dns"));
+        SpecEditor.put(names, "Search", arguments.all("dns-search"));
+        SpecEditor.put(names, "Options", arguments.all("dns-option"));
+        SpecEditor.put(container, "Sysctls", KeyValues.map(arguments.all("sysctl")));
+        Set<String> added = ListOptions.capabilities(arguments.all("cap-add"));
+        Set<String> dropped = ListOptions.capabilities(arguments.all("cap-drop"));
         dropped.removeAll(added);
         SpecEditor.put(container, "CapabilityAdd", List.copyOf(added));
         SpecEditor.put(container, "CapabilityDrop", List.copyOf(dropped));
-        SpecEditor.putAll(container, "Ulimits", ListOptions.ulimits(given, "ulimit"));
+        SpecEditor.putAll(container, "Ulimits", ListOptions.ulimits(arguments, "ulimit"));
     }
 
-    private static void applyPlacementOptions(Arguments given, SpecEditor spec) throws CommandFailure {
+    private static void applyPlacementOptions(Arguments arguments, SpecEditor spec) throws CommandFailure {
         JsonObject placement = spec.placement();
-        SpecEditor.put(placement, "Constraints", given.all("constraint"));
-        SpecEditor.putAll(placement, "Preferences", ListOptions.preferences(given, "placement-pref"));
-        List<JsonObject> resources = ListOptions.genericResources(given.all("generic-resource"));
+        SpecEditor.put(placement, "Constraints", arguments.all("constraint"));
+        SpecEditor.putAll(placement, "Preferences", ListOptions.preferences(arguments, "placement-pref"));
+        List<JsonObject> resources = ListOptions.genericResources(arguments.all("generic-resource"));
         SpecEditor.putAll(spec.task().make("Resources.Reservations"), "GenericResources", resources);
     }
 
-    private static JsonObject parseMode(Arguments given) throws CommandFailure {
-        String mode = given.text("mode", "replicated");
+    private static JsonObject parseMode(Arguments arguments) throws CommandFailure {
+        String mode = arguments.text("mode", "replicated");
         boolean replicated = mode.equals("replicated") || mode.equals("replicated-job");
-        if (!replicated && given.has("replicas")) {
+        if (!replicated && arguments.has("replicas")) {
             throw CommandFailure.because("replicas can only be used with replicated or replicated-job mode");
         }
-        if (!replicated && given.has("replicas-max-per-node")) {
+        if (!replicated && arguments.has("replicas-max-per-node")) {
             throw CommandFailure.because(
                     "replicas-max-per-node can only be used with replicated or replicated-job mode");
         }
-        if (!mode.equals("replicated-job") && given.has("max-concurrent")) {
+        if (!mode.equals("replicated-job") && arguments.has("max-concurrent")) {
             throw CommandFailure.because("max-concurrent can only be used with replicated-job mode");
         }
         JsonObject count = JsonObject.empty();
@@ -122,21 +122,21 @@ final class ServiceCreate implements Subcommand.Action {
             case "global" -> JsonObject.empty().put("Global", count);
             case "global-job" -> JsonObject.empty().put("GlobalJob", count);
             case "replicated" -> {
-                putNumber(given, "replicas", count, "Replicas");
+                putNumber(arguments, "replicas", count, "Replicas");
                 yield JsonObject.empty().put("Replicated", count);
             }
             case "replicated-job" -> {
-                putNumber(given, given.has("max-concurrent") ? "max-concurrent" : "replicas", count, "MaxConcurrent");
-                putNumber(given, "replicas", count, "TotalCompletions");
+                putNumber(arguments, arguments.has("max-concurrent") ? "max-concurrent" : "replicas", count, "MaxConcurrent");
+                putNumber(arguments, "replicas", count, "TotalCompletions");
                 yield JsonObject.empty().put("ReplicatedJob", count);
             }
             default -> throw CommandFailure.because("Unknown mode: " + mode + ", only replicated and global supported");
         };
     }
 
-    private static void putNumber(Arguments given, String flag, JsonObject holder, String name) {
-        if (given.has(flag)) {
-            holder.put(name, Long.parseLong(given.text(flag)));
+    private static void putNumber(Arguments arguments, String flag, JsonObject holder, String name) {
+        if (arguments.has(flag)) {
+            holder.put(name, Long.parseLong(arguments.text(flag)));
         }
     }
 }

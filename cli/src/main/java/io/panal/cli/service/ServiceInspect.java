@@ -29,7 +29,7 @@ final class ServiceInspect implements Subcommand.Action {
             new Inspection.Kind("swarm.Service", List.of("PreviousSpec", "UpdateStatus", "ServiceStatus", "JobStatus"));
 
     /// The docker client's order of a container's settings, which may differ from the daemon's.
-    private static final List<String> CONTAINER = List.of(
+    private static final List<String> CONTAINER_FIELD_ORDER = List.of(
             "Image",
             "Labels",
             "Command",
@@ -106,7 +106,7 @@ final class ServiceInspect implements Subcommand.Action {
     private static void sortFieldsLikeDocker(JsonObject container) {
         var rest = new LinkedHashMap<>(container.map());
         container.map().clear();
-        for (String name : CONTAINER) {
+        for (String name : CONTAINER_FIELD_ORDER) {
             if (rest.containsKey(name)) {
                 container.put(name, rest.remove(name));
             }

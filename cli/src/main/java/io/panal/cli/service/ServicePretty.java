@@ -225,12 +225,12 @@ final class ServicePretty {
             return null;
         }
         boolean completed = status.text("State").equals("completed") && Text.isTimestampSet(status.text("CompletedAt"));
-        Map<String, @Nullable Object> shown = new HashMap<>();
-        shown.put("State", status.text("State"));
-        shown.put("Started", Text.isTimestampSet(status.text("StartedAt")) ? Text.formatAge(status.text("StartedAt"), now) : "");
-        shown.put("Completed", completed ? Text.formatAge(status.text("CompletedAt"), now) : "");
-        shown.put("Message", status.text("Message"));
-        return shown;
+        Map<String, @Nullable Object> fields = new HashMap<>();
+        fields.put("State", status.text("State"));
+        fields.put("Started", Text.isTimestampSet(status.text("StartedAt")) ? Text.formatAge(status.text("StartedAt"), now) : "");
+        fields.put("Completed", completed ? Text.formatAge(status.text("CompletedAt"), now) : "");
+        fields.put("Message", status.text("Message"));
+        return fields;
     }
 
     private static List<Map<String, @Nullable Object>> ports(JsonObject service) {
@@ -252,15 +252,15 @@ final class ServicePretty {
     }
 
     private static @Nullable Object updateConfigFields(JsonObject service, String path) {
-        JsonObject change = service.tree(path);
-        if (change.map().isEmpty()) {
+        JsonObject config = service.tree(path);
+        if (config.map().isEmpty()) {
             return null;
         }
-        Map<String, @Nullable Object> shown = new HashMap<>(change.map());
-        shown.put("Delay", duration(change.number("Delay")));
-        shown.put("Monitor", duration(change.number("Monitor")));
-        shown.put("MaxFailureRatio", change.decimal("MaxFailureRatio"));
-        return shown;
+        Map<String, @Nullable Object> fields = new HashMap<>(config.map());
+        fields.put("Delay", duration(config.number("Delay")));
+        fields.put("Monitor", duration(config.number("Monitor")));
+        fields.put("MaxFailureRatio", config.decimal("MaxFailureRatio"));
+        return fields;
     }
 
     private static String duration(long nanoseconds) {
@@ -270,10 +270,10 @@ final class ServicePretty {
     private static List<Map<String, @Nullable Object>> mounts(JsonObject container) {
         List<Map<String, @Nullable Object>> mounts = new ArrayList<>();
         for (JsonObject mount : container.trees("Mounts")) {
-            Map<String, @Nullable Object> shown = new HashMap<>(mount.map());
-            shown.put("Source", mount.text("Source"));
-            shown.put("ReadOnly", mount.isTrue("ReadOnly"));
-            mounts.add(shown);
+            Map<String, @Nullable Object> fields = new HashMap<>(mount.map());
+            fields.put("Source", mount.text("Source"));
+            fields.put("ReadOnly", mount.isTrue("ReadOnly"));
+            mounts.add(fields);
         }
         return mounts;
     }
@@ -283,20 +283,20 @@ final class ServicePretty {
         if (resources.map().isEmpty()) {
             return null;
         }
-        Map<String, @Nullable Object> shown = new HashMap<>();
-        shown.put("CPU", resources.number("NanoCPUs") / 1e9);
+        Map<String, @Nullable Object> fields = new HashMap<>();
+        fields.put("CPU", resources.number("NanoCPUs") / 1e9);
         long memory = resources.number("MemoryBytes");
-        shown.put("Memory", memory == 0 ? "" : Sizes.binary(memory));
-        shown.put("Pids", resources.number("Pids"));
-        return shown;
+        fields.put("Memory", memory == 0 ? "" : Sizes.binary(memory));
+        fields.put("Pids", resources.number("Pids"));
+        return fields;
     }
 
     private static List<String> networks(JsonObject task, Map<String, String> names) {
-        List<String> shown = new ArrayList<>();
+        List<String> networkNames = new ArrayList<>();
         for (JsonObject network : task.trees("Networks")) {
-            shown.add(names.getOrDefault(network.text("Target"), network.text("Target")));
+            networkNames.add(names.getOrDefault(network.text("Target"), network.text("Target")));
         }
-        return shown;
+        return networkNames;
     }
 
     private static String endpointMode(JsonObject service) {
@@ -308,11 +308,11 @@ final class ServicePretty {
         if (health.map().isEmpty()) {
             return null;
         }
-        Map<String, @Nullable Object> shown = new HashMap<>(health.map());
+        Map<String, @Nullable Object> fields = new HashMap<>(health.map());
         for (String name : List.of("Interval", "StartPeriod", "Timeout")) {
-            shown.put(name, Durations.format(health.number(name)));
+            fields.put(name, Durations.format(health.number(name)));
         }
-        shown.put("Retries", health.number("Retries"));
-        return shown;
+        fields.put("Retries", health.number("Retries"));
+        return fields;
     }
 }

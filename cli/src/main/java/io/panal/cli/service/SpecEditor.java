@@ -28,43 +28,43 @@ record SpecEditor(JsonObject tree) {
     }
 
     /// Applies all options that were given.
-    void applyOptions(Arguments given) throws CommandFailure {
-        applyProcessOptions(given);
-        applyResourceOptions(given);
-        applyPolicyOptions(given);
-        applyHealthcheckOptions(given);
-        applyLogOptions(given);
-        if (given.has("replicas-max-per-node")) {
-            put(placement(), "MaxReplicas", longOption(given, "replicas-max-per-node"));
+    void applyOptions(Arguments arguments) throws CommandFailure {
+        applyProcessOptions(arguments);
+        applyResourceOptions(arguments);
+        applyPolicyOptions(arguments);
+        applyHealthcheckOptions(arguments);
+        applyLogOptions(arguments);
+        if (arguments.has("replicas-max-per-node")) {
+            put(placement(), "MaxReplicas", longOption(arguments, "replicas-max-per-node"));
         }
-        if (given.has("endpoint-mode")) {
-            tree.make("EndpointSpec").put("Mode", given.text("endpoint-mode").toLowerCase(Locale.ROOT));
+        if (arguments.has("endpoint-mode")) {
+            tree.make("EndpointSpec").put("Mode", arguments.text("endpoint-mode").toLowerCase(Locale.ROOT));
         }
     }
 
-    private void applyProcessOptions(Arguments given) throws CommandFailure {
+    private void applyProcessOptions(Arguments arguments) throws CommandFailure {
         JsonObject container = container();
-        copyStringOption(given, "hostname", container, "Hostname");
-        copyStringOption(given, "workdir", container, "Dir");
-        copyStringOption(given, "user", container, "User");
-        copyStringOption(given, "stop-signal", container, "StopSignal");
-        copyStringOption(given, "isolation", container, "Isolation");
-        copyBooleanOption(given, "tty", container, "TTY");
-        copyBooleanOption(given, "read-only", container, "ReadOnly");
-        if (given.has("init")) {
-            container.put("Init", given.isOn("init"));
+        copyStringOption(arguments, "hostname", container, "Hostname");
+        copyStringOption(arguments, "workdir", container, "Dir");
+        copyStringOption(arguments, "user", container, "User");
+        copyStringOption(arguments, "stop-signal", container, "StopSignal");
+        copyStringOption(arguments, "isolation", container, "Isolation");
+        copyBooleanOption(arguments, "tty", container, "TTY");
+        copyBooleanOption(arguments, "read-only", container, "ReadOnly");
+        if (arguments.has("init")) {
+            container.put("Init", arguments.isOn("init"));
         }
-        if (given.has("entrypoint")) {
-            put(container, "Command", splitShellWords(given.text("entrypoint")));
+        if (arguments.has("entrypoint")) {
+            put(container, "Command", splitShellWords(arguments.text("entrypoint")));
         }
-        if (given.has("stop-grace-period")) {
-            container.put("StopGracePeriod", durationOptionNanos(given, "stop-grace-period"));
+        if (arguments.has("stop-grace-period")) {
+            container.put("StopGracePeriod", durationOptionNanos(arguments, "stop-grace-period"));
         }
-        if (given.has("oom-score-adj")) {
-            put(container, "OomScoreAdj", longOption(given, "oom-score-adj"));
+        if (arguments.has("oom-score-adj")) {
+            put(container, "OomScoreAdj", longOption(arguments, "oom-score-adj"));
         }
-        if (given.has("credential-spec")) {
-            container.make("Privileges").put("CredentialSpec", parseCredentialSpec(given.text("credential-spec")));
+        if (arguments.has("credential-spec")) {
+            container.make("Privileges").put("CredentialSpec", parseCredentialSpec(arguments.text("credential-spec")));
         }
     }
 
@@ -82,17 +82,17 @@ record SpecEditor(JsonObject tree) {
         };
     }
 
-    private void applyResourceOptions(Arguments given) {
+    private void applyResourceOptions(Arguments arguments) {
         for (String limit : List.of("limit-cpu", "limit-memory", "limit-pids")) {
-            applyResourceOption(given, limit, "Limits");
+            applyResourceOption(arguments, limit, "Limits");
         }
         for (String reservation : List.of("reserve-cpu", "reserve-memory")) {
-            applyResourceOption(given, reservation, "Reservations");
+            applyResourceOption(arguments, reservation, "Reservations");
         }
     }
 
-    private void applyResourceOption(Arguments given, String flag, String kind) {
-        if (!given.has(flag)) {
+    private void applyResourceOption(Arguments arguments, String flag, String kind) {
+        if (!arguments.has(flag)) {
             return;
         }
         JsonObject resources = task().make("Resources");
@@ -104,15 +104,15 @@ record SpecEditor(JsonObject tree) {
                 put(
                         bound,
                         "NanoCPUs",
-                        new BigDecimal(given.text(flag)).movePointRight(9).longValue());
+                        new BigDecimal(arguments.text(flag)).movePointRight(9).longValue());
             case "memory" ->
-                put(bound, "MemoryBytes", Sizes.parse(given.text(flag)).orElseThrow());
-            default -> put(bound, "Pids", longOption(given, flag));
+                put(bound, "MemoryBytes", Sizes.parse(arguments.text(flag)).orElseThrow());
+            default -> put(bound, "Pids", longOption(arguments, flag));
         }
     }
 
-    private void applyPolicyOptions(Arguments given) {
-        if (hasAnyOption(given, "restart-condition", "restart-delay", "restart-max-attempts", "restart-window")) {
+    private void applyPolicyOptions(Arguments arguments) {
+        if (hasAnyOption(arguments, "restart-condition", "restart-delay", "restart-max-attempts", "restart-window")) {
             if (!task().has("RestartPolicy")) {
                 task().put(
                                 "RestartPolicy",
@@ -122,23 +122,23 @@ record SpecEditor(JsonObject tree) {
                                         .put("MaxAttempts", 0L));
             }
             JsonObject policy = task().make("RestartPolicy");
-            copyStringOption(given, "restart-condition", policy, "Condition");
-            copyDurationOption(given, "restart-delay", policy, "Delay");
-            if (given.has("restart-max-attempts")) {
-                policy.put("MaxAttempts", longOption(given, "restart-max-attempts"));
+            copyStringOption(arguments, "restart-condition", policy, "Condition");
+            copyDurationOption(arguments, "restart-delay", policy, "Delay");
+            if (arguments.has("restart-max-attempts")) {
+                policy.put("MaxAttempts", longOption(arguments, "restart-max-attempts"));
             }
-            copyDurationOption(given, "restart-window", policy, "Window");
+            copyDurationOption(arguments, "restart-window", policy, "Window");
         }
-        applyRolloutOptions(given, "update", "UpdateConfig");
-        applyRolloutOptions(given, "rollback", "RollbackConfig");
+        applyRolloutOptions(arguments, "update", "UpdateConfig");
+        applyRolloutOptions(arguments, "rollback", "RollbackConfig");
     }
 
-    private void applyRolloutOptions(Arguments given, String prefix, String name) {
-        boolean asked = false;
+    private void applyRolloutOptions(Arguments arguments, String prefix, String name) {
+        boolean hasOption = false;
         for (String part : List.of("parallelism", "delay", "monitor", "failure-action", "max-failure-ratio", "order")) {
-            asked |= given.has(prefix + "-" + part);
+            hasOption |= arguments.has(prefix + "-" + part);
         }
-        if (!asked) {
+        if (!hasOption) {
             return;
         }
         if (!tree.has(name)) {
@@ -151,29 +151,29 @@ record SpecEditor(JsonObject tree) {
                             .put("MaxFailureRatio", 0L)
                             .put("Order", "stop-first"));
         }
-        JsonObject change = tree.make(name);
-        if (given.has(prefix + "-parallelism")) {
-            change.put("Parallelism", longOption(given, prefix + "-parallelism"));
+        JsonObject config = tree.make(name);
+        if (arguments.has(prefix + "-parallelism")) {
+            config.put("Parallelism", longOption(arguments, prefix + "-parallelism"));
         }
-        copyDurationOption(given, prefix + "-delay", change, "Delay");
-        copyStringOption(given, prefix + "-failure-action", change, "FailureAction");
-        copyDurationOption(given, prefix + "-monitor", change, "Monitor");
-        if (given.has(prefix + "-max-failure-ratio")) {
-            change.put("MaxFailureRatio", Double.valueOf(given.text(prefix + "-max-failure-ratio")));
+        copyDurationOption(arguments, prefix + "-delay", config, "Delay");
+        copyStringOption(arguments, prefix + "-failure-action", config, "FailureAction");
+        copyDurationOption(arguments, prefix + "-monitor", config, "Monitor");
+        if (arguments.has(prefix + "-max-failure-ratio")) {
+            config.put("MaxFailureRatio", Double.valueOf(arguments.text(prefix + "-max-failure-ratio")));
         }
-        copyStringOption(given, prefix + "-order", change, "Order");
+        copyStringOption(arguments, prefix + "-order", config, "Order");
     }
 
-    private void applyHealthcheckOptions(Arguments given) throws CommandFailure {
+    private void applyHealthcheckOptions(Arguments arguments) throws CommandFailure {
         boolean settings = hasAnyOption(
-                given,
+                arguments,
                 "health-cmd",
                 "health-interval",
                 "health-timeout",
                 "health-retries",
                 "health-start-period",
                 "health-start-interval");
-        if (given.isOn("no-healthcheck")) {
+        if (arguments.isOn("no-healthcheck")) {
             if (settings) {
                 throw CommandFailure.because("--no-healthcheck conflicts with --health-* options");
             }
@@ -187,59 +187,59 @@ record SpecEditor(JsonObject tree) {
         if (check.texts("Test").contains("NONE")) {
             check.map().remove("Test");
         }
-        if (given.has("health-cmd")) {
-            String command = given.text("health-cmd");
+        if (arguments.has("health-cmd")) {
+            String command = arguments.text("health-cmd");
             put(check, "Test", command.isEmpty() ? List.of() : List.of("CMD-SHELL", command));
         }
-        copyDurationOption(given, "health-interval", check, "Interval");
-        copyDurationOption(given, "health-timeout", check, "Timeout");
-        copyDurationOption(given, "health-start-period", check, "StartPeriod");
-        copyDurationOption(given, "health-start-interval", check, "StartInterval");
-        if (given.has("health-retries")) {
-            put(check, "Retries", longOption(given, "health-retries"));
+        copyDurationOption(arguments, "health-interval", check, "Interval");
+        copyDurationOption(arguments, "health-timeout", check, "Timeout");
+        copyDurationOption(arguments, "health-start-period", check, "StartPeriod");
+        copyDurationOption(arguments, "health-start-interval", check, "StartInterval");
+        if (arguments.has("health-retries")) {
+            put(check, "Retries", longOption(arguments, "health-retries"));
         }
     }
 
-    private void applyLogOptions(Arguments given) {
-        if (given.has("log-driver") && !given.text("log-driver").isEmpty()) {
-            JsonObject driver = JsonObject.empty().put("Name", given.text("log-driver"));
-            put(driver, "Options", KeyValues.map(given.all("log-opt")));
+    private void applyLogOptions(Arguments arguments) {
+        if (arguments.has("log-driver") && !arguments.text("log-driver").isEmpty()) {
+            JsonObject driver = JsonObject.empty().put("Name", arguments.text("log-driver"));
+            put(driver, "Options", KeyValues.map(arguments.all("log-opt")));
             task().put("LogDriver", driver);
         }
     }
 
-    private static boolean hasAnyOption(Arguments given, String... flags) {
+    private static boolean hasAnyOption(Arguments arguments, String... flags) {
         for (String flag : flags) {
-            if (given.has(flag)) {
+            if (arguments.has(flag)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static long longOption(Arguments given, String flag) {
-        return Long.parseLong(given.text(flag));
+    private static long longOption(Arguments arguments, String flag) {
+        return Long.parseLong(arguments.text(flag));
     }
 
-    private static long durationOptionNanos(Arguments given, String flag) {
-        return Durations.parse(given.text(flag)).orElseThrow().toNanos();
+    private static long durationOptionNanos(Arguments arguments, String flag) {
+        return Durations.parse(arguments.text(flag)).orElseThrow().toNanos();
     }
 
-    private static void copyStringOption(Arguments given, String flag, JsonObject holder, String name) {
-        if (given.has(flag)) {
-            put(holder, name, given.text(flag));
+    private static void copyStringOption(Arguments arguments, String flag, JsonObject holder, String name) {
+        if (arguments.has(flag)) {
+            put(holder, name, arguments.text(flag));
         }
     }
 
-    private static void copyBooleanOption(Arguments given, String flag, JsonObject holder, String name) {
-        if (given.has(flag)) {
-            put(holder, name, given.isOn(flag));
+    private static void copyBooleanOption(Arguments arguments, String flag, JsonObject holder, String name) {
+        if (arguments.has(flag)) {
+            put(holder, name, arguments.isOn(flag));
         }
     }
 
-    private static void copyDurationOption(Arguments given, String flag, JsonObject holder, String name) {
-        if (given.has(flag)) {
-            put(holder, name, durationOptionNanos(given, flag));
+    private static void copyDurationOption(Arguments arguments, String flag, JsonObject holder, String name) {
+        if (arguments.has(flag)) {
+            put(holder, name, durationOptionNanos(arguments, flag));
         }
     }
 

@@ -17,12 +17,12 @@ import java.util.TreeSet;
 
 /// The additions, removals and settings of `service update` in a spec.
 final class SpecUpdater {
-    private final Arguments given;
+    private final Arguments arguments;
     private final Session session;
     private final SpecEditor spec;
 
-    SpecUpdater(Arguments given, Session session, SpecEditor spec) {
-        this.given = given;
+    SpecUpdater(Arguments arguments, Session session, SpecEditor spec) {
+        this.arguments = arguments;
         this.session = session;
         this.spec = spec;
     }
@@ -32,10 +32,10 @@ final class SpecUpdater {
         updateLabelsOrSysctls("container-label", spec.container(), false);
         updateLabelsOrSysctls("sysctl", spec.container(), false);
         updateEnvironment();
-        if (given.has("args")) {
-            SpecEditor.put(spec.container(), "Args", SpecEditor.splitShellWords(given.text("args")));
+        if (arguments.has("args")) {
+            SpecEditor.put(spec.container(), "Args", SpecEditor.splitShellWords(arguments.text("args")));
         }
-        spec.applyOptions(given);
+        spec.applyOptions(arguments);
         updateReplicaCounts();
         updateMounts();
         updatePlacement();
@@ -46,13 +46,13 @@ final class SpecUpdater {
         updateSecretsOrConfigs(ObjectIds.Kind.CONFIG, "config", "Configs");
         updateNetworks();
         updatePorts();
-        if (given.isOn("force")) {
+        if (arguments.isOn("force")) {
             spec.task().put("ForceUpdate", spec.task().number("ForceUpdate") + 1);
         }
     }
 
     private boolean hasAddOrRemove(String flag) {
-        return given.has(flag + "-add") || given.has(flag + "-rm");
+        return arguments.has(flag + "-add") || arguments.has(flag + "-rm");
     }
 
     private void updateLabelsOrSysctls(String flag, JsonObject holder, boolean keepEmpty) {
@@ -61,8 +61,8 @@ final class SpecUpdater {
         }
         String name = flag.equals("sysctl") ? "Sysctls" : "Labels";
         Map<String, String> labels = new LinkedHashMap<>(holder.strings(name));
-        given.all(flag + "-rm").forEach(labels::remove);
-        labels.putAll(KeyValues.map(given.all(flag + "-add")));
+        arguments.all(flag + "-rm").forEach(labels::remove);
+        labels.putAll(KeyValues.map(arguments.all(flag + "-add")));
         if (keepEmpty) {
             holder.put(name, labels);
         } else {
@@ -78,8 +78,8 @@ final class SpecUpdater {
         for (String pair : spec.container().texts("Env")) {
             byKey.put(KeyValues.key(pair), pair);
         }
-        given.all("env-rm").forEach(byKey::remove);
-        for (String pair : ListOptions.variables(given, "env-add")) {
+        arguments.all("env-rm").forEach(byKey::remove);
+        for (String pair : ListOptions.variables(arguments, "env-add")) {
             byKey.put(KeyValues.key(pair), KeyValues.inheritValue(pair, session::variable));
         }
         SpecEditor.put(spec.container(), "Env", List.copyOf(byKey.values()));
@@ -87,20 +87,20 @@ final class SpecUpdater {
 
     private void updateReplicaCounts() throws CommandFailure {
         JsonObject mode = spec.tree().tree("Mode");
-        if (given.has("replicas")) {
+        if (arguments.has("replicas")) {
             if (mode.has("Replicated")) {
-                mode.tree("Replicated").put("Replicas", Long.parseLong(given.text("replicas")));
+                mode.tree("Replicated").put("Replicas", Long.parseLong(arguments.text("replicas")));
             } else if (mode.has("ReplicatedJob")) {
-                mode.tree("ReplicatedJob").put("TotalCompletions", Long.parseLong(given.text("replicas")));
+                mode.tree("ReplicatedJob").put("TotalCompletions", Long.parseLong(arguments.text("replicas")));
             } else {
                 throw CommandFailure.because("replicas can only be used with replicated or replicated-job mode");
             }
         }
-        if (given.has("max-concurrent")) {
+        if (arguments.has("max-concurrent")) {
             if (!mode.has("ReplicatedJob")) {
                 throw CommandFailure.because("max-concurrent can only be used with replicated-job mode");
             }
-            mode.tree("ReplicatedJob").put("MaxConcurrent", Long.parseLong(given.text("max-concurrent")));
+            mode.tree("ReplicatedJob").put("MaxConcurrent", Long.parseLong(arguments.text("max-concurrent")));
         }
     }
 
@@ -109,7 +109,7 @@ final class SpecUpdater {
             return;
         }
         Map<String, JsonObject> byTarget = new LinkedHashMap<>();
-        for (JsonObject mount : new MountOption(given, "mount-add").parseAll()) {
+        for (JsonObject mount : new MountOption(arguments, "mount-add").parseAll()) {
             if (byTarget.put(mount.text("Target"), mount) != null) {
                 throw CommandFailure.because("duplicate mount target");
             }
@@ -117,7 +117,7 @@ final class SpecUpdater {
         for (JsonObject mount : spec.container().trees("Mounts")) {
             byTarget.putIfAbsent(mount.text("Target"), mount);
         }
-        given.all("mount-rm").forEach(byTarget::remove);
+        arguments.all("mount-rm").forEach(byTarget::remove);
         List<JsonObject> mounts = new ArrayList<>(byTarget.values());
         mounts.sort(Comparator.comparing((JsonObject mount) -> mount.text("Source"))
                 .thenComparing(mount -> mount.text("Target")));
@@ -128,25 +128,25 @@ final class SpecUpdater {
         JsonObject placement = spec.placement();
         if (hasAddOrRemove("constraint")) {
             List<String> constraints = new ArrayList<>(placement.texts("Constraints"));
-            constraints.addAll(given.all("constraint-add"));
-            constraints.removeAll(given.all("constraint-rm"));
+            constraints.addAll(arguments.all("constraint-add"));
+            constraints.removeAll(arguments.all("constraint-rm"));
             constraints.sort(Comparator.naturalOrder());
             SpecEditor.put(placement, "Constraints", constraints);
         }
         if (hasAddOrRemove("placement-pref")) {
-            Set<JsonObject> removed = new HashSet<>(ListOptions.preferences(given, "placement-pref-rm"));
+            Set<JsonObject> removed = new HashSet<>(ListOptions.preferences(arguments, "placement-pref-rm"));
             List<JsonObject> preferences = new ArrayList<>(placement.trees("Preferences"));
             preferences.removeIf(removed::contains);
-            preferences.addAll(ListOptions.preferences(given, "placement-pref-add"));
+            preferences.addAll(ListOptions.preferences(arguments, "placement-pref-add"));
             SpecEditor.putAll(placement, "Preferences", preferences);
         }
         if (hasAddOrRemove("generic-resource")) {
             JsonObject reservations = spec.task().make("Resources.Reservations");
             List<JsonObject> resources = new ArrayList<>(reservations.trees("GenericResources"));
-            List<String> removed = given.all("generic-resource-rm");
+            List<String> removed = arguments.all("generic-resource-rm");
             resources.removeIf(resource -> removed.contains(resource.text("DiscreteResourceSpec.Kind"))
                     || removed.contains(resource.text("NamedResourceSpec.Kind")));
-            resources.addAll(ListOptions.genericResources(given.all("generic-resource-add")));
+            resources.addAll(ListOptions.genericResources(arguments.all("generic-resource-add")));
             SpecEditor.putAll(reservations, "GenericResources", resources);
         }
     }
@@ -162,9 +162,9 @@ final class SpecUpdater {
         updateStringSet("group", spec.container(), "Groups");
         if (hasAddOrRemove("host")) {
             Set<String> hosts = new TreeSet<>(spec.container().texts("Hosts"));
-            List<String> removed = given.all("host-rm");
+            List<String> removed = arguments.all("host-rm");
             hosts.removeIf(line -> isRemoved(line, removed));
-            hosts.addAll(ListOptions.hosts(given, "host-add"));
+            hosts.addAll(ListOptions.hosts(arguments, "host-add"));
             SpecEditor.put(spec.container(), "Hosts", List.copyOf(hosts));
         }
     }
@@ -180,19 +180,19 @@ final class SpecUpdater {
     private void updateStringSet(String flag, JsonObject holder, String name) {
         if (hasAddOrRemove(flag)) {
             Set<String> all = new TreeSet<>(holder.texts(name));
-            given.all(flag + "-rm").forEach(all::remove);
-            all.addAll(given.all(flag + "-add"));
+            arguments.all(flag + "-rm").forEach(all::remove);
+            all.addAll(arguments.all(flag + "-add"));
             SpecEditor.put(holder, name, List.copyOf(all));
         }
     }
 
     private void updateCapabilities() {
-        if (!given.has("cap-add") && !given.has("cap-drop")) {
+        if (!arguments.has("cap-add") && !arguments.has("cap-drop")) {
             return;
         }
         JsonObject container = spec.container();
-        Set<String> added = ListOptions.capabilities(given.all("cap-add"));
-        Set<String> dropped = ListOptions.capabilities(given.all("cap-drop"));
+        Set<String> added = ListOptions.capabilities(arguments.all("cap-add"));
+        Set<String> dropped = ListOptions.capabilities(arguments.all("cap-drop"));
         dropped.removeAll(added);
         TreeSet<String> had = new TreeSet<>(container.texts("CapabilityAdd"));
         TreeSet<String> lacked = new TreeSet<>(container.texts("CapabilityDrop"));
@@ -225,8 +225,8 @@ final class SpecUpdater {
         for (JsonObject limit : spec.container().trees("Ulimits")) {
             byName.put(limit.text("Name"), limit);
         }
-        given.all("ulimit-rm").forEach(byName::remove);
-        for (JsonObject limit : ListOptions.ulimits(given, "ulimit-add")) {
+        arguments.all("ulimit-rm").forEach(byName::remove);
+        for (JsonObject limit : ListOptions.ulimits(arguments, "ulimit-add")) {
             byName.put(limit.text("Name"), limit);
         }
         SpecEditor.putAll(spec.container(), "Ulimits", List.copyOf(byName.values()));
@@ -237,9 +237,9 @@ final class SpecUpdater {
             return;
         }
         List<JsonObject> files = new ArrayList<>(spec.container().trees(name));
-        List<String> removed = given.all(flag + "-rm");
+        List<String> removed = arguments.all(flag + "-rm");
         files.removeIf(file -> removed.contains(file.text(kind.nameField())));
-        files.addAll(ObjectIds.resolveReferences(kind, given, flag + "-add", session.engine()));
+        files.addAll(ObjectIds.resolveReferences(kind, arguments, flag + "-add", session.engine()));
         SpecEditor.putAll(spec.container(), name, files);
     }
 
@@ -248,12 +248,12 @@ final class SpecUpdater {
             return;
         }
         Set<String> removed = new HashSet<>();
-        for (String network : given.all("network-rm")) {
+        for (String network : arguments.all("network-rm")) {
             removed.add(ObjectIds.networkId(session.engine(), network));
         }
         List<JsonObject> networks = new ArrayList<>(spec.task().trees("Networks"));
         networks.removeIf(network -> removed.contains(network.text("Target")));
-        for (JsonObject added : ObjectIds.networks(given, "network-add", session.engine())) {
+        for (JsonObject added : ObjectIds.networks(arguments, "network-add", session.engine())) {
             networks.removeIf(network -> network.text("Target").equals(added.text("Target")));
             networks.add(added);
         }
@@ -266,18 +266,18 @@ final class SpecUpdater {
             return;
         }
         JsonObject endpoint = spec.tree().make("EndpointSpec");
-        List<JsonObject> removed = new PortOption(given, "publish-rm").parseAll();
+        List<JsonObject> removed = new PortOption(arguments, "publish-rm").parseAll();
         Map<String, JsonObject> byIdentity = new LinkedHashMap<>();
         for (JsonObject port : endpoint.trees("Ports")) {
-            boolean goes = false;
+            boolean isRemoved = false;
             for (JsonObject other : removed) {
-                goes |= PortOption.matchesRemoval(port, other);
+                isRemoved |= PortOption.matchesRemoval(port, other);
             }
-            if (!goes) {
+            if (!isRemoved) {
                 byIdentity.put(PortOption.identity(port), port);
             }
         }
-        for (JsonObject port : new PortOption(given, "publish-add").parseAll()) {
+        for (JsonObject port : new PortOption(arguments, "publish-add").parseAll()) {
             byIdentity.putIfAbsent(PortOption.identity(port), port);
         }
         List<JsonObject> ports = new ArrayList<>(byIdentity.values());

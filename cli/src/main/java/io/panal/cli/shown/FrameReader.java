@@ -15,8 +15,8 @@ import java.util.TreeMap;
 
 /// Log streams with output and errors in frames: one byte for the stream, three empty ones, four for the length.
 public final class FrameReader {
-    private static final int PART = 8192;
-    private static final int HEADER = 8;
+    private static final int BUFFER_BYTES = 8192;
+    private static final int HEADER_BYTES = 8;
 
     private FrameReader() {}
 
@@ -28,7 +28,7 @@ public final class FrameReader {
 
     /// Prints a terminal's output unchanged.
     public static void copyPlain(InputStream in, Session session) throws IOException {
-        byte[] part = new byte[PART];
+        byte[] part = new byte[BUFFER_BYTES];
         for (int count = in.read(part); count >= 0; count = in.read(part)) {
             session.out().write(part, 0, count);
             session.out().flush();
@@ -46,12 +46,12 @@ public final class FrameReader {
 
     /// The next line; empty at the end.
     public static Optional<Frame> next(InputStream in) throws CommandFailure, IOException {
-        byte[] header = new byte[HEADER];
-        int count = in.readNBytes(header, 0, HEADER);
+        byte[] header = new byte[HEADER_BYTES];
+        int count = in.readNBytes(header, 0, HEADER_BYTES);
         if (count == 0) {
             return Optional.empty();
         }
-        if (count < HEADER) {
+        if (count < HEADER_BYTES) {
             throw new EOFException("unexpected EOF");
         }
         int length = ByteBuffer.wrap(header, 4, 4).getInt();
@@ -63,10 +63,10 @@ public final class FrameReader {
     }
 
     /// Prints each frame to its stream, until the end.
-    public static void copy(InputStream in, Session session, LineFormatter change) throws CommandFailure, IOException {
+    public static void copy(InputStream in, Session session, LineFormatter formatter) throws CommandFailure, IOException {
         for (var frame = next(in); frame.isPresent(); frame = next(in)) {
             Frame read = frame.get();
-            new Frame(read.isError(), change.format(read.line())).print(session);
+            new Frame(read.isError(), formatter.format(read.line())).print(session);
             if (in.available() == 0) {
                 (read.isError() ? session.err() : session.out()).flush();
             }

@@ -79,8 +79,8 @@ public final class Inspection {
         return run(references, pretty, "", lookup, session);
     }
 
-    /// @param nothing the output if nothing was found
-    private static int run(List<String> references, Pretty pretty, String nothing, Lookup lookup, Session session)
+    /// @param emptyOutput the output if nothing was found
+    private static int run(List<String> references, Pretty pretty, String emptyOutput, Lookup lookup, Session session)
             throws CommandFailure, IOException {
         List<String> errors = new ArrayList<>();
         for (String reference : references) {
@@ -93,7 +93,7 @@ public final class Inspection {
             }
         }
         if (errors.size() == references.size()) {
-            session.out().print(nothing);
+            session.out().print(emptyOutput);
         }
         return throwIfErrors(errors);
     }

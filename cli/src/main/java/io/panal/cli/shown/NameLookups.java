@@ -13,7 +13,7 @@ import java.util.Map;
 public final class NameLookups {
     private final EngineClient engine;
     private final boolean isEnabled;
-    private final Map<String, String> known = new HashMap<>();
+    private final Map<String, String> cache = new HashMap<>();
 
     /// @param isEnabled false for `--no-resolve`
     public NameLookups(EngineClient engine, boolean isEnabled) {
@@ -25,13 +25,13 @@ public final class NameLookups {
         if (!isEnabled || id.isEmpty()) {
             return id;
         }
-        String name = known.get("node " + id);
+        String name = cache.get("node " + id);
         if (name == null) {
             JsonObject node = fetchOrEmpty(RequestPath.of(Operation.NODE_INSPECT, id));
             name = node.text("Spec.Name");
             name = name.isEmpty() ? node.text("Description.Hostname") : name;
             name = name.isEmpty() ? id : name;
-            known.put("node " + id, name);
+            cache.put("node " + id, name);
         }
         return name;
     }
@@ -40,12 +40,12 @@ public final class NameLookups {
         if (!isEnabled || id.isEmpty()) {
             return id;
         }
-        String name = known.get("service " + id);
+        String name = cache.get("service " + id);
         if (name == null) {
             name = fetchOrEmpty(RequestPath.of(Operation.SERVICE_INSPECT, id).with("insertDefaults", false))
                     .text("Spec.Name");
             name = name.isEmpty() ? id : name;
-            known.put("service " + id, name);
+            cache.put("service " + id, name);
         }
         return name;
     }

@@ -77,7 +77,7 @@ public final class ServiceRows {
             order = order != 0 ? order : Text.formatPortAddress(one).compareTo(Text.formatPortAddress(other));
             return order != 0 ? order : Long.compare(one.number("PublishedPort"), other.number("PublishedPort"));
         });
-        List<String> shown = new ArrayList<>();
+        List<String> ranges = new ArrayList<>();
         Range range = new Range(0, 0, 0, 0, "", "");
         for (JsonObject port : ports) {
             if (!port.text("PublishMode").equals("ingress")) {
@@ -86,12 +86,12 @@ public final class ServiceRows {
             if (range.isContinuedBy(port)) {
                 range = range.extendTo(port);
             } else {
-                range.addTo(shown);
+                range.addTo(ranges);
                 range = Range.of(port);
             }
         }
-        range.addTo(shown);
-        return String.join(", ", shown);
+        range.addTo(ranges);
+        return String.join(", ", ranges);
     }
 
     private record Range(long published, long publishedEnd, long target, long targetEnd, String protocol, String address) {
@@ -118,9 +118,9 @@ public final class ServiceRows {
             return new Range(published, port.number("PublishedPort"), target, port.number("TargetPort"), protocol, address);
         }
 
-        void addTo(List<String> shown) {
+        void addTo(List<String> ranges) {
             if (published > 0) {
-                shown.add(address + ":" + formatRange(published, publishedEnd) + "->" + formatRange(target, targetEnd) + "/" + protocol);
+                ranges.add(address + ":" + formatRange(published, publishedEnd) + "->" + formatRange(target, targetEnd) + "/" + protocol);
             }
         }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The list for `service ps`, `node ps` and `stack ps`.
 public final class TaskRows {
-    private static final int LONGEST_ERROR = 30;
+    private static final int ERROR_LENGTH_MAX = 30;
     private static final ListKind LISTING = new ListKind(
             "*task.taskContext",
             "table {{.ID}}\t{{.Name}}\t{{.Image}}\t{{.Node}}\t{{.DesiredState}}\t{{.CurrentState}}\t{{.Error}}\t{{.Ports}}",
@@ -78,7 +78,7 @@ public final class TaskRows {
         Map<String, @Nullable Object> row = new LinkedHashMap<>();
         String image = task.text("Spec.ContainerSpec.Image");
         String error = task.text("Status.Err");
-        error = shorten ? Text.truncate(error, LONGEST_ERROR) : error;
+        error = shorten ? Text.truncate(error, ERROR_LENGTH_MAX) : error;
         row.put("ID", shorten ? Text.shortId(task.text("ID")) : task.text("ID"));
         row.put("Image", shorten ? ImageNames.displayName(image) : image);
         row.put("Node", names.node(task.text("NodeID")));

@@ -26,7 +26,7 @@ final class BuildContext {
     /// The Dockerfile may be outside the directory, ignored or inline, so it travels under a name of its own.
     static final String DOCKERFILE = ".panal.Dockerfile";
 
-    private static final String IGNORE = ".dockerignore";
+    private static final String DOCKERIGNORE = ".dockerignore";
 
     private final TarWriter archive;
     private final List<Rule> rules;
@@ -46,13 +46,13 @@ final class BuildContext {
                 build.inline().isPresent()
                         ? build.inline().get().getBytes(StandardCharsets.UTF_8)
                         : Files.readAllBytes(Path.of(build.dockerfilePath())));
-        context.add(DOCKERFILE + IGNORE, (DOCKERFILE + "*").getBytes(StandardCharsets.UTF_8));
+        context.add(DOCKERFILE + DOCKERIGNORE, (DOCKERFILE + "*").getBytes(StandardCharsets.UTF_8));
         context.archive.finish();
     }
 
     private static List<Rule> readIgnoreRules(ImageBuild build) throws IOException {
-        Path specific = Path.of(build.dockerfilePath() + IGNORE);
-        Path file = Files.exists(specific) ? specific : Path.of(build.context(), IGNORE);
+        Path specific = Path.of(build.dockerfilePath() + DOCKERIGNORE);
+        Path file = Files.exists(specific) ? specific : Path.of(build.context(), DOCKERIGNORE);
         String text = Files.exists(file) ? FileNames.text(Files.readAllBytes(file)) : "";
         List<Rule> rules = new ArrayList<>();
         for (String pattern : IgnoreFile.patterns(text)) {

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Files of this host, and the standard input as `-`.
 final class DiskFiles implements FileSource {
-    private static final String INPUT = "-";
+    private static final String STDIN_PATH = "-";
 
     private final InputStream in;
     /// The contents of pipes by their paths, because a project is read several times.
     private final Map<String, Result> pipes = new HashMap<>();
 
-    private @Nullable Result input;
+    private @Nullable Result cachedStdin;
 
     /// @param in the standard input, which can be read once
     DiskFiles(InputStream in) {
@@ -28,14 +28,14 @@ final class DiskFiles implements FileSource {
 
     @Override
     public Result read(String path, int atMostBytes) {
-        if (!path.equals(INPUT)) {
+        if (!path.equals(STDIN_PATH)) {
             Result found = pipes.get(path);
             return found == null ? readFile(path, atMostBytes) : found;
         }
-        Result known = input;
+        Result known = cachedStdin;
         if (known == null) {
             known = readStdin(atMostBytes);
-            input = known;
+            cachedStdin = known;
         }
         return known;
     }

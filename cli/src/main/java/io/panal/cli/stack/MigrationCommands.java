@@ -24,9 +24,9 @@ import java.util.Set;
 
 /// `panal import` and `panal stack move`.
 public final class MigrationCommands {
-    private static final String DOCKER = "unix:///run/docker.sock";
-    private static final String FROM =
-            "--from string   Socket of Docker's manager (default \"%s\")\n".formatted(DOCKER);
+    private static final String DOCKER_SOCKET = "unix:///run/docker.sock";
+    private static final String FROM_OPTION =
+            "--from string   Socket of Docker's manager (default \"%s\")\n".formatted(DOCKER_SOCKET);
     private static final Path LOCK = Path.of("/run/panal-migration.lock");
 
     private MigrationCommands() {}
@@ -41,7 +41,7 @@ public final class MigrationCommands {
                         "panal import",
                         "[OPTIONS]",
                         "Copy what Docker's stacks or compose projects need",
-                        "--dry-run   Only print the plan\n" + FROM,
+                        "--dry-run   Only print the plan\n" + FROM_OPTION,
                         CommandUsage.Arity.NONE),
                 (arguments, session) ->
                         runWithLock(arguments, session, swarms -> importAll(swarms, arguments.isOn("dry-run"))));
@@ -68,7 +68,7 @@ public final class MigrationCommands {
                         %s--stop-only   Only stop them in Docker and free their ports, to move by hand
                         --timeout duration   Give up waiting after this time (default 10m)
                         --without list   Stop this service in Docker, but do not start it in Panal
-                        """.formatted(FROM),
+                        """.formatted(FROM_OPTION),
                         CommandUsage.Arity.SOME),
                 MigrationCommands::move);
     }
@@ -111,18 +111,18 @@ public final class MigrationCommands {
         }
     }
 
-    private static int runWithLock(Arguments arguments, Session session, MigrationAction work) throws CommandFailure, IOException {
+    private static int runWithLock(Arguments arguments, Session session, MigrationAction action) throws CommandFailure, IOException {
         if (!Files.isWritable(LOCK.resolveSibling("."))) {
             throw CommandFailure.because(
                     "run this as root, on a manager of both swarms or on the compose project's server");
         }
-        DaemonAddress docker = DaemonAddress.parse(arguments.text("from", DOCKER), Optional.empty());
+        DaemonAddress docker = DaemonAddress.parse(arguments.text("from", DOCKER_SOCKET), Optional.empty());
         try (MigrationSwarms swarms = MigrationSwarms.open(session, docker, session.configuration());
                 var lock = FileChannel.open(LOCK, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (lock.tryLock() == null) {
                 throw CommandFailure.because("another import or move runs on this server: wait for its end");
             }
-            work.run(swarms);
+            action.run(swarms);
         }
         return 0;
     }

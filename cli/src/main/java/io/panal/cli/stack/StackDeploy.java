@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /// `stack deploy`: creates or updates a stack from a compose file.
 final class StackDeploy implements Subcommand.Action {
-    private static final String TIMEOUT = "10m";
+    private static final String DEFAULT_TIMEOUT = "10m";
     private static final CommandUsage USAGE = new CommandUsage(
             "panal stack deploy",
             "[OPTIONS] [STACK]",
@@ -84,7 +84,7 @@ final class StackDeploy implements Subcommand.Action {
     }
 
     static Duration timeout(Arguments arguments) {
-        return Durations.parse(arguments.text("timeout", TIMEOUT)).orElseThrow();
+        return Durations.parse(arguments.text("timeout", DEFAULT_TIMEOUT)).orElseThrow();
     }
 
     private static ImagePinning pinning(Arguments arguments, Session session) throws CommandFailure {

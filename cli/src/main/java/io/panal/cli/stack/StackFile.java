@@ -42,19 +42,19 @@ record StackFile(ReadResult.Read read, FileSource disk) {
     ///
     /// @param hasSwarm whether the running stack may decide how values are read
     /// @throws CommandFailure with each problem and its position
-    static StackFile read(Arguments given, Session session, boolean hasSwarm) throws CommandFailure, IOException {
-        List<String> files = new ArrayList<>(given.all("file"));
-        files.addAll(given.all("compose-file"));
+    static StackFile read(Arguments arguments, Session session, boolean hasSwarm) throws CommandFailure, IOException {
+        List<String> files = new ArrayList<>(arguments.all("file"));
+        files.addAll(arguments.all("compose-file"));
         var request = new Request(
                 Path.of("").toAbsolutePath().toString(),
                 files,
-                given.all("env-file"),
-                given.all("profile"),
-                given.operands().stream().findFirst(),
+                arguments.all("env-file"),
+                arguments.all("profile"),
+                arguments.operands().stream().findFirst(),
                 new TreeMap<>(session.environment()));
         FileSource disk = disk(session);
-        if (given.has("read-as")) {
-            return of(Projects.read(request.withRules(rules(given)), disk), disk, session);
+        if (arguments.has("read-as")) {
+            return of(Projects.read(request.withRules(rules(arguments)), disk), disk, session);
         }
         var choice = new ReaderChoice(request, disk, session);
         ReadResult result = Projects.read(request, disk);
@@ -116,8 +116,8 @@ record StackFile(ReadResult.Read read, FileSource disk) {
     }
 
     /// The stack that a command's files describe, for the session's swarm.
-    static StackPlan readAndPlan(Arguments given, Session session) throws CommandFailure, IOException {
-        return read(given, session, true).plan(session, Optional.of(session.engine()));
+    static StackPlan readAndPlan(Arguments arguments, Session session) throws CommandFailure, IOException {
+        return read(arguments, session, true).plan(session, Optional.of(session.engine()));
     }
 
     private static void unmaskNames(ReadResult.Read read, Session session) {

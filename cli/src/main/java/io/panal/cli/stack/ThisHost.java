@@ -75,8 +75,8 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
             if (bytes > atMostBytes) {
                 throw new IOException("it is larger than " + Sizes.binary(atMostBytes));
             }
-            if (entries.size() > PackedFiles.MOST_ENTRIES) {
-                throw new IOException("it has more than %d files".formatted(PackedFiles.MOST_ENTRIES));
+            if (entries.size() > PackedFiles.ENTRIES_MAX) {
+                throw new IOException("it has more than %d files".formatted(PackedFiles.ENTRIES_MAX));
             }
             for (Path child : kind == Kind.DIRECTORY ? children(file) : List.<Path>of()) {
                 add(child, (path.isEmpty() ? "" : path + "/") + requireDecodable(child.getFileName()));
@@ -97,7 +97,7 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
 
         private static List<Path> children(Path directory) throws IOException {
             try (Stream<Path> children = java.nio.file.Files.list(directory)) {
-                return children.limit(PackedFiles.MOST_ENTRIES).sorted().toList();
+                return children.limit(PackedFiles.ENTRIES_MAX).sorted().toList();
             }
         }
 
@@ -142,7 +142,7 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
         String nodeId = engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID");
         List<Node> nodes = new ArrayList<>(SwarmNodes.list(engine));
         Node node = nodes.stream()
-                .filter(each -> each.id().value().equals(nodeId))
+                .filter(candidate -> candidate.id().value().equals(nodeId))
                 .findFirst()
                 .orElseThrow(() -> new IOException("it is not a node of the swarm"));
         nodes.remove(node);

@@ -26,9 +26,9 @@ final class SwarmCa implements Subcommand.Action {
             -q, --quiet   Suppress progress output
             --rotate   Rotate the swarm CA - if no certificate or key are provided, new ones will be generated
             """, CommandUsage.Arity.NONE);
-    private static final String ROOT = "desired root digest";
-    private static final String CERTIFICATES = "  rotated TLS certificates";
-    private static final String ROOTS = "  rotated CA certificates";
+    private static final String ROOT_DIGEST_LABEL = "desired root digest";
+    private static final String TLS_PROGRESS_LABEL = "  rotated TLS certificates";
+    private static final String CA_PROGRESS_LABEL = "  rotated CA certificates";
 
     private SwarmCa() {}
 
@@ -82,21 +82,21 @@ final class SwarmCa implements Subcommand.Action {
             throw CommandFailure.because("--ca-cert needs --ca-key or --external-ca");
         }
         SwarmOptions.applyCaOptions(arguments, spec);
-        JsonObject authority = spec.make("CAConfig");
-        authority.put("ForceRotate", authority.number("ForceRotate") + 1);
+        JsonObject caConfig = spec.make("CAConfig");
+        caConfig.put("ForceRotate", caConfig.number("ForceRotate") + 1);
         if (arguments.has("ca-cert")) {
-            authority.put("SigningCACert", OptionFiles.read(arguments.text("ca-cert")));
+            caConfig.put("SigningCACert", OptionFiles.read(arguments.text("ca-cert")));
         }
         if (arguments.has("ca-key")) {
-            authority.put("SigningCAKey", OptionFiles.read(arguments.text("ca-key")));
+            caConfig.put("SigningCAKey", OptionFiles.read(arguments.text("ca-key")));
         }
     }
 
     private static void awaitRotation(Session session, boolean quiet) throws CommandFailure, IOException {
         var display = new ProgressDisplay(session.out(), session.isTerminal(), quiet);
-        display.updateLine(ROOT, "");
-        display.updateLine(CERTIFICATES, "");
-        display.updateLine(ROOTS, " ");
+        display.updateLine(ROOT_DIGEST_LABEL, "");
+        display.updateLine(TLS_PROGRESS_LABEL, "");
+        display.updateLine(CA_PROGRESS_LABEL, " ");
         var engine = session.engine();
         var done = new boolean[1];
         ProgressPoller.pollUntil(
@@ -114,7 +114,7 @@ final class SwarmCa implements Subcommand.Action {
 
     private static boolean showRotationProgress(ProgressDisplay display, JsonObject swarm, List<JsonObject> nodes) {
         JsonObject expected = swarm.tree("TLSInfo");
-        display.updateLine(ROOT, "sha256:" + Hashes.hex(expected.text("TrustRoot")));
+        display.updateLine(ROOT_DIGEST_LABEL, "sha256:" + Hashes.hex(expected.text("TrustRoot")));
         int certificates = 0;
         int roots = 0;
         for (JsonObject node : nodes) {
@@ -125,8 +125,8 @@ final class SwarmCa implements Subcommand.Action {
             roots += held.text("TrustRoot").equals(expected.text("TrustRoot")) ? 1 : 0;
         }
         boolean issuedAll = certificates == nodes.size() && !swarm.isTrue("RootRotationInProgress");
-        display.updateBar(CERTIFICATES, "", certificates, nodes.size(), "nodes");
-        display.updateBar(ROOTS, "", issuedAll ? roots : 0, nodes.size(), "nodes");
+        display.updateBar(TLS_PROGRESS_LABEL, "", certificates, nodes.size(), "nodes");
+        display.updateBar(CA_PROGRESS_LABEL, "", issuedAll ? roots : 0, nodes.size(), "nodes");
         return issuedAll && roots == nodes.size();
     }
 }

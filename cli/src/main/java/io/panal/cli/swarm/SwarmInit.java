@@ -38,7 +38,7 @@ final class SwarmInit implements Subcommand.Action {
             --listen-addr node-addr   Listen address (format: "<ip|interface>[:port]") (default 0.0.0.0:2377)
             """ + SwarmOptions.RAFT_OPTIONS,
             CommandUsage.Arity.NONE);
-    private static final String SPEC = """
+    private static final String EMPTY_SPEC = """
             {"Labels":null,"Orchestration":{},"Raft":{"ElectionTick":0,"HeartbeatTick":0},"Dispatcher":{},"CAConfig":{},
             "TaskDefaults":{},"EncryptionConfig":{"AutoLockManagers":false}}""";
 
@@ -50,7 +50,7 @@ final class SwarmInit implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        JsonObject spec = JsonObject.of(Json.read(SPEC.getBytes(StandardCharsets.UTF_8)));
+        JsonObject spec = JsonObject.of(Json.read(EMPTY_SPEC.getBytes(StandardCharsets.UTF_8)));
         JsonObject request = JsonObject.empty()
                 .put("ListenAddr", SwarmOptions.listenAddress(arguments))
                 .put("AdvertiseAddr", arguments.text("advertise-addr"))

@@ -23,7 +23,7 @@ final class SwarmInvite implements Subcommand.Action {
             --revoke   End all invitations of this manager
             """,
             CommandUsage.Arity.NONE);
-    private static final long SECOND = 1_000_000_000L;
+    private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private SwarmInvite() {}
 
@@ -46,7 +46,7 @@ final class SwarmInvite implements Subcommand.Action {
                         Operation.INVITATIONS,
                         JsonObject.empty()
                                 .put("Manager", isManager)
-                                .put("Seconds", validity / SECOND)
+                                .put("Seconds", validity / NANOS_PER_SECOND)
                                 .put("Port", Long.parseLong(arguments.text("port", "0")))
                                 .map());
         String url = invitation.text("URL");

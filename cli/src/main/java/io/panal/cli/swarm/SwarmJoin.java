@@ -49,7 +49,7 @@ final class SwarmJoin implements Subcommand.Action {
 
     /// `-` reads the token from standard input, because users of a host can see each other's command lines.
     private static String readToken(Arguments arguments, Session session) throws IOException {
-        String given = arguments.text("token");
-        return given.equals("-") ? new String(session.in().readAllBytes(), StandardCharsets.UTF_8).strip() : given;
+        String token = arguments.text("token");
+        return token.equals("-") ? new String(session.in().readAllBytes(), StandardCharsets.UTF_8).strip() : token;
     }
 }

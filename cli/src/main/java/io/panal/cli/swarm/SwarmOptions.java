@@ -79,38 +79,38 @@ final class SwarmOptions {
     private static List<Map<String, @Nullable Object>> parseExternalCas(Arguments arguments) throws CommandFailure {
         List<Map<String, @Nullable Object>> all = new ArrayList<>();
         for (String value : arguments.all("external-ca")) {
-            JsonObject authority = JsonObject.empty().put("Protocol", "").put("URL", "");
+            JsonObject externalCa = JsonObject.empty().put("Protocol", "").put("URL", "");
             for (String field : value.split(",", -1)) {
                 int equals = field.indexOf('=');
                 if (equals < 0) {
                     throw arguments.invalid(
                             "external-ca", value, "invalid field '" + field + "' must be a key=value pair");
                 }
-                applyExternalCaField(arguments, value, authority, field.substring(0, equals), field.substring(equals + 1));
+                applyExternalCaField(arguments, value, externalCa, field.substring(0, equals), field.substring(equals + 1));
             }
-            if (authority.text("Protocol").isEmpty()) {
+            if (externalCa.text("Protocol").isEmpty()) {
                 throw arguments.invalid("external-ca", value, "the external-ca option needs a protocol= parameter");
             }
-            if (authority.text("URL").isEmpty()) {
+            if (externalCa.text("URL").isEmpty()) {
                 throw arguments.invalid("external-ca", value, "the external-ca option needs a url= parameter");
             }
-            all.add(authority.map());
+            all.add(externalCa.map());
         }
         return all;
     }
 
     private static void applyExternalCaField(
-            Arguments arguments, String whole, JsonObject authority, String key, String value) throws CommandFailure {
+            Arguments arguments, String whole, JsonObject externalCa, String key, String value) throws CommandFailure {
         switch (key.toLowerCase(Locale.ROOT)) {
             case "protocol" -> {
                 if (!value.equalsIgnoreCase("cfssl")) {
                     throw arguments.invalid("external-ca", whole, "unrecognized external CA protocol " + value);
                 }
-                authority.put("Protocol", "cfssl");
+                externalCa.put("Protocol", "cfssl");
             }
-            case "url" -> authority.put("URL", value);
-            case "cacert" -> authority.put("CACert", OptionFiles.read(value));
-            default -> authority.make("Options").put(key, value);
+            case "url" -> externalCa.put("URL", value);
+            case "cacert" -> externalCa.put("CACert", OptionFiles.read(value));
+            default -> externalCa.make("Options").put(key, value);
         }
     }
 

@@ -37,11 +37,11 @@ final class SwarmUpdate implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        boolean asked = false;
+        boolean hasOption = false;
         for (Flag flag : USAGE.flags()) {
-            asked |= arguments.has(flag.name());
+            hasOption |= arguments.has(flag.name());
         }
-        if (!asked) {
+        if (!hasOption) {
             session.out().print(Help.of(USAGE, StandardStreams.width() - 1));
             return 0;
         }

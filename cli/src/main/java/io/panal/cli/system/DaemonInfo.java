@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /// The daemon's part of `info`.
 final class DaemonInfo {
-    private static final long SECOND = 1_000_000_000L;
+    private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private DaemonInfo() {}
 
@@ -108,7 +108,7 @@ final class DaemonInfo {
     }
 
     private static String formatDuration(long nanoseconds) {
-        return Durations.human(nanoseconds / SECOND);
+        return Durations.human(nanoseconds / NANOS_PER_SECOND);
     }
 
     private static void appendRuntimes(Lines out, JsonObject info) {

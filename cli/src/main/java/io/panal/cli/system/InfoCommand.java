@@ -62,7 +62,7 @@ public final class InfoCommand implements Subcommand.Action {
         }
     }
 
-    private static String formatInfo(JsonObject info, JsonObject client, String unreachable) {
+    private static String formatInfo(JsonObject info, JsonObject client, String connectionError) {
         var lines = new Lines();
 
         lines.add("Client:");
@@ -71,10 +71,10 @@ public final class InfoCommand implements Subcommand.Action {
         lines.add(" Debug Mode: false");
         lines.add("");
         lines.add("Server:");
-        if (unreachable.isEmpty()) {
+        if (connectionError.isEmpty()) {
             DaemonInfo.append(lines, info);
         } else {
-            lines.add("ERROR: " + unreachable);
+            lines.add("ERROR: " + connectionError);
         }
         return lines.text();
     }

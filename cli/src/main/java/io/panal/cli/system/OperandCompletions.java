@@ -49,7 +49,7 @@ final class OperandCompletions {
                     .filter(stack -> !stack.isEmpty())
                     .distinct()
                     .toList();
-        } catch (IOException | CommandFailure unanswered) {
+        } catch (IOException | CommandFailure failure) {
             // A shell that completes a word has no place for an error.
             return List.of();
         }
@@ -60,7 +60,7 @@ final class OperandCompletions {
             return session.engine().list(Verb.LIST.of(kind.word())).stream()
                     .map((JsonObject object) -> object.text(kind.name()))
                     .toList();
-        } catch (IOException | CommandFailure unanswered) {
+        } catch (IOException | CommandFailure failure) {
             // Shells do not show errors of completions.
             return List.of();
         }

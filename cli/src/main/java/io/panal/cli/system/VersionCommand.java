@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `version`: of client and daemon.
 public final class VersionCommand implements Subcommand.Action {
-    private static final DateTimeFormatter BUILT =
+    private static final DateTimeFormatter BUILD_TIME_FORMAT =
             DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.ENGLISH);
 
     private VersionCommand() {}
@@ -58,23 +58,23 @@ public final class VersionCommand implements Subcommand.Action {
         return 0;
     }
 
-    private static String renderTemplate(String format, JsonObject facts) {
+    private static String renderTemplate(String format, JsonObject versions) {
         String template = format.equals("json") ? "{{json .}}" : format;
-        return FormatTemplates.parse(template).render(facts.map()) + "\n";
+        return FormatTemplates.parse(template).render(versions.map()) + "\n";
     }
 
-    private static String formatVersions(JsonObject facts) {
-        JsonObject client = facts.tree("Client");
+    private static String formatVersions(JsonObject versions) {
+        JsonObject client = versions.tree("Client");
         var out = new StringBuilder("Client:\n");
         appendLine(out, " Version:", client.text("Version"));
-        String spoken = client.text("ApiVersion");
+        String negotiated = client.text("ApiVersion");
         String newest = client.text("DefaultAPIVersion");
-        appendLine(out, " API version:", spoken.equals(newest) ? spoken : spoken + " (downgraded from " + newest + ")");
+        appendLine(out, " API version:", negotiated.equals(newest) ? negotiated : negotiated + " (downgraded from " + newest + ")");
         appendLine(out, " Java version:", client.text("JavaVersion"));
         appendLine(out, " OS/Arch:", client.text("Os") + "/" + client.text("Arch"));
         appendLine(out, " Context:", client.text("Context"));
-        if (facts.has("Server")) {
-            appendServer(out, facts.tree("Server"));
+        if (versions.has("Server")) {
+            appendServer(out, versions.tree("Server"));
         }
         return Columns.align(out.toString(), 20, 1);
     }
@@ -110,7 +110,7 @@ public final class VersionCommand implements Subcommand.Action {
     /// Go's `time.ANSIC`; a text that is not RFC 3339 stays unchanged.
     private static String formatBuildTime(String time) {
         try {
-            return BUILT.format(OffsetDateTime.parse(time).withOffsetSameInstant(ZoneOffset.UTC));
+            return BUILD_TIME_FORMAT.format(OffsetDateTime.parse(time).withOffsetSameInstant(ZoneOffset.UTC));
         } catch (DateTimeParseException other) {
             return time;
         }

@@ -6,14 +6,14 @@ import java.util.List;
 /// Aligns cells that end with a tab, by the rules of Go's `text/tabwriter`: consecutive lines with a cell in a
 /// column share its width.
 public final class Columns {
-    private final int least;
+    private final int minWidth;
     private final int gutter;
     private final List<String[]> lines;
     private final StringBuilder out = new StringBuilder();
     private final List<Integer> widths = new ArrayList<>();
 
-    private Columns(int least, int gutter, List<String[]> lines) {
-        this.least = least;
+    private Columns(int minWidth, int gutter, List<String[]> lines) {
+        this.minWidth = minWidth;
         this.gutter = gutter;
         this.lines = lines;
     }
@@ -25,9 +25,9 @@ public final class Columns {
         return align(text, 10, 3);
     }
 
-    /// @param least minimum width of a column, including the gap after it
+    /// @param minWidth minimum width of a column, including the gap after it
     /// @param gutter number of blanks between a column's widest cell and the next column
-    public static String align(String text, int least, int gutter) {
+    public static String align(String text, int minWidth, int gutter) {
         List<String[]> lines = new ArrayList<>();
         int at = 0;
         while (at < text.length()) {
@@ -36,7 +36,7 @@ public final class Columns {
             lines.add(cells(text.substring(at, end)));
             at = end + 1;
         }
-        var columns = new Columns(least, gutter, lines);
+        var columns = new Columns(minWidth, gutter, lines);
         columns.format(0, 0, lines.size());
         return columns.out.toString();
     }
@@ -62,7 +62,7 @@ public final class Columns {
             }
             write(written, line);
             written = line;
-            int width = least;
+            int width = minWidth;
             while (line < to && column < lines.get(line).length - 1) {
                 width = Math.max(width, length(lines.get(line)[column]) + gutter);
                 line++;

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// The commands behind `user`, and `whoami`.
 public final class UserCommands {
     private static final List<String> NAMES = List.of("add", "ca", "ls", "rm", "update");
-    private static final int USUAL_TASKS = 100;
+    private static final int DEFAULT_TASK_QUOTA = 100;
     private static final ListKind LISTING = new ListKind(
             "*user.userContext",
             "table {{.Name}}\t{{.Roles}}\t{{.Grants}}\t{{.Key}}\t{{.Expires}}",
@@ -158,9 +158,9 @@ public final class UserCommands {
                                         "Remove users; their services go on",
                                         "",
                                         CommandUsage.Arity.SOME),
-                                (arguments, session) -> OneByOne.run(arguments.operands(), each -> {
-                                    session.engine().delete(Operation.USER_REMOVE, each);
-                                    session.out().println(each);
+                                (arguments, session) -> OneByOne.run(arguments.operands(), userName -> {
+                                    session.engine().delete(Operation.USER_REMOVE, userName);
+                                    session.out().println(userName);
                                 }));
                     default -> null;
                 });
@@ -171,7 +171,7 @@ public final class UserCommands {
             throw CommandFailure.because("a user needs a role: --deploy STACK, --view STACK or --admin");
         }
         JsonObject user = JsonObject.empty();
-        applyRightOptions(arguments, user.make("Rights").put("Tasks", (long) USUAL_TASKS));
+        applyRightOptions(arguments, user.make("Rights").put("Tasks", (long) DEFAULT_TASK_QUOTA));
         if (!arguments.has("grant")) {
             user.tree("Rights.Grants").map().remove("Features");
         }
@@ -180,10 +180,10 @@ public final class UserCommands {
     }
 
     private static int printOrRotateCa(Arguments arguments, Session session) throws CommandFailure, IOException {
-        JsonObject authority = arguments.isOn("rotate")
+        JsonObject ca = arguments.isOn("rotate")
                 ? session.engine().post(RequestPath.of(Operation.USER_CA_ROTATE), null)
                 : session.engine().get(Operation.USER_CA);
-        session.out().println(authority.text("Certificate").strip());
+        session.out().println(ca.text("Certificate").strip());
         if (arguments.isOn("rotate")) {
             session.err().print("""
                     Users keep their keys, but need this certificate. Each saves it as ca.pem, and runs:
@@ -293,7 +293,7 @@ public final class UserCommands {
             files.put("cert.pem", Pem.text(Pem.certificates(Path.of(arguments.text("cert")))));
         } else {
             // The swarm decides when a key ends, and can put that off.
-            var clientKey = Certificates.client(name, Certificates.NEVER);
+            var clientKey = Certificates.client(name, Certificates.NO_EXPIRY);
             files.putAll(Map.of("cert.pem", Pem.text(clientKey.chain()), "key.pem", Pem.text(clientKey.key())));
         }
         user.make("Key")

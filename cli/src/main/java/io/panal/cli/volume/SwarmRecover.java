@@ -44,7 +44,7 @@ public final class SwarmRecover {
     private final EngineClient engine;
 
     /// The nodes that get the volumes of lost ones, by the ids of those.
-    private final Map<String, String> heirs = new HashMap<>();
+    private final Map<String, String> replacementNodes = new HashMap<>();
 
     private SwarmRecover(Arguments arguments, Session session) throws CommandFailure {
         this.arguments = arguments;
@@ -108,11 +108,11 @@ public final class SwarmRecover {
     /// A new node with the same host name gets its labels, so that constraints hold again.
     private void removeLostNode(JsonObject node, List<JsonObject> ready) throws IOException {
         String name = node.text("Description.Hostname");
-        for (JsonObject heir : ready) {
-            if (heir.text("Description.Hostname").equals(name)) {
-                heirs.put(node.text("ID"), heir.text("ID"));
+        for (JsonObject replacement : ready) {
+            if (replacement.text("Description.Hostname").equals(name)) {
+                replacementNodes.put(node.text("ID"), replacement.text("ID"));
                 updateNodeSpec(
-                        heir,
+                        replacement,
                         spec -> node.strings("Spec.Labels")
                                 .forEach(spec.make("Labels").map()::putIfAbsent));
             }
@@ -136,28 +136,28 @@ public final class SwarmRecover {
     /// Volumes that were on one node stay together, because a task may need several.
     ///
     /// @return the id of its transfer, unless that has ended
-    private Optional<String> restore(JsonObject seen) throws CommandFailure, IOException {
-        String name = seen.text("Name");
-        JsonObject now = VolumeCommands.fetchVolume(engine, name);
-        if (!isLost(now) || now.has("Transfer")) {
-            return Optional.of(now.text("Transfer.ID")).filter(id -> !id.isEmpty());
+    private Optional<String> restore(JsonObject listedVolume) throws CommandFailure, IOException {
+        String name = listedVolume.text("Name");
+        JsonObject volume = VolumeCommands.fetchVolume(engine, name);
+        if (!isLost(volume) || volume.has("Transfer")) {
+            return Optional.of(volume.text("Transfer.ID")).filter(id -> !id.isEmpty());
         }
-        if (prefersStandby(now)) {
-            session.out().print(VolumeFailover.formatLossWarning(now, session.now()));
-            return Optional.of(VolumeFailover.begin(now, session));
+        if (prefersStandby(volume)) {
+            session.out().print(VolumeFailover.formatLossWarning(volume, session.now()));
+            return Optional.of(VolumeFailover.begin(volume, session));
         }
-        String heir = heirs.getOrDefault(seen.text("NodeID"), "");
+        String replacement = replacementNodes.getOrDefault(listedVolume.text("NodeID"), "");
         String id;
         try {
-            id = beginRestore(name, heir);
+            id = beginRestore(name, replacement);
         } catch (RefusedException refused) {
-            if (heir.isEmpty()) {
+            if (replacement.isEmpty()) {
                 throw refused;
             }
             id = beginRestore(name, "");
         }
         JsonObject begun = VolumeCommands.fetchVolume(engine, name);
-        heirs.putIfAbsent(seen.text("NodeID"), begun.text(begun.has("Transfer") ? "Transfer.NodeID" : "NodeID"));
+        replacementNodes.putIfAbsent(listedVolume.text("NodeID"), begun.text(begun.has("Transfer") ? "Transfer.NodeID" : "NodeID"));
         return Optional.of(id);
     }
 

@@ -18,8 +18,8 @@ import java.util.Set;
 
 /// Shows the progress of a move or a restore, until the services run with the new copy.
 final class TransferWatch {
-    static final int INTERRUPTED = 130;
-    static final String TAKEOVER = "failover";
+    static final int INTERRUPTED_EXIT_CODE = 130;
+    static final String FAILOVER_KIND = "failover";
 
     /// Long enough for the managers to elect a leader, and for a daemon to start again.
     static final Duration MANAGERS_TIMEOUT = Duration.ofSeconds(60);
@@ -31,9 +31,9 @@ final class TransferWatch {
     private final Set<String> ids;
     private final String kind;
     private final ProgressDisplay display;
-    private final Map<String, String> told = new HashMap<>();
-    private Duration answeredAt;
-    private Duration underWayAt;
+    private final Map<String, String> lastStatusBySubject = new HashMap<>();
+    private Duration lastResponseAt;
+    private Duration lastInProgressAt;
 
     /// @param ids the ids of the transfers
     /// @param kind `move`, `restore`, `take-over` or `recovery`
@@ -43,17 +43,17 @@ final class TransferWatch {
         this.ids = ids;
         this.kind = kind;
         this.display = new ProgressDisplay(session.out(), session.isTerminal(), quiet);
-        this.answeredAt = session.monotonicTime();
-        this.underWayAt = answeredAt;
+        this.lastResponseAt = session.monotonicTime();
+        this.lastInProgressAt = lastResponseAt;
     }
 
     /// @throws CommandFailure if the transfer has failed, or its services do not run afterwards
     void await() throws CommandFailure, IOException {
-        String cancel = kind.equals(TAKEOVER) ? "" : ", and `panal volume cancel %s` ends it".formatted(name);
+        String cancel = kind.equals(FAILOVER_KIND) ? "" : ", and `panal volume cancel %s` ends it".formatted(name);
         ProgressPoller.pollUntil(
                 session,
                 this::poll,
-                INTERRUPTED,
+                INTERRUPTED_EXIT_CODE,
                 () -> session.err()
                         .println("\nThe %s continues in the background. `panal volume ls` shows it%s."
                                 .formatted(kind, cancel)));
@@ -62,10 +62,10 @@ final class TransferWatch {
     private boolean poll() throws CommandFailure {
         try {
             boolean isDone = poll(session.engine());
-            answeredAt = session.monotonicTime();
+            lastResponseAt = session.monotonicTime();
             return isDone;
         } catch (IOException silent) {
-            if (session.monotonicTime().minus(answeredAt).compareTo(MANAGERS_TIMEOUT) > 0) {
+            if (session.monotonicTime().minus(lastResponseAt).compareTo(MANAGERS_TIMEOUT) > 0) {
                 throw CommandFailure.because(
                         "the manager does not respond (%s); the %s may still succeed: look at `panal volume ls` on another manager"
                                 .formatted(silent.getMessage(), kind));
@@ -97,14 +97,14 @@ final class TransferWatch {
         }
         if (watched.stream().anyMatch(volume -> ids.contains(volume.text("Transfer.ID")))) {
             watched.forEach(this::showProgress);
-            underWayAt = session.monotonicTime();
+            lastInProgressAt = session.monotonicTime();
             return false;
         }
         return checkReadiness(watched);
     }
 
     private void showIfChanged(String subject, String text) {
-        if (!text.equals(told.put(subject, text))) {
+        if (!text.equals(lastStatusBySubject.put(subject, text))) {
             display.updateLine(subject, text);
         }
     }
@@ -142,7 +142,7 @@ final class TransferWatch {
             open = open.or(() -> awaited.map(reason -> "%s, but not in use yet (%s)".formatted(where, reason)));
         }
 
-        if (open.isPresent() && session.monotonicTime().minus(underWayAt).compareTo(START_TIMEOUT) > 0) {
+        if (open.isPresent() && session.monotonicTime().minus(lastInProgressAt).compareTo(START_TIMEOUT) > 0) {
             throw CommandFailure.because(open.get() + ": `panal service why SERVICE` says more");
         }
         if (open.isEmpty()) {
@@ -154,7 +154,7 @@ final class TransferWatch {
                                 ? " Its previous files stay on their node as %1$s.replaced-*: see `panal volume copies %1$s`."
                                         .formatted(volumeName)
                                 : "";
-                String loss = kind.equals(TAKEOVER) && volume.has("LastTakeover.LossSeconds")
+                String loss = kind.equals(FAILOVER_KIND) && volume.has("LastTakeover.LossSeconds")
                         ? " It lacks %s.".formatted(VolumeFailover.describeLoss(volume.tree("LastTakeover")))
                         : "";
                 session.out()

@@ -36,8 +36,8 @@ final class VolumeBackup {
     private final String kind;
 
     private final ProgressDisplay display;
-    private Duration answeredAt;
-    private String told = "";
+    private Duration lastResponseAt;
+    private String lastStatus = "";
 
     VolumeBackup(String name, Arguments arguments, Session session, String kind) {
         this.kind = kind;
@@ -45,7 +45,7 @@ final class VolumeBackup {
         this.name = name;
         isQuiet = arguments.isOn("quiet");
         display = new ProgressDisplay(session.out(), session.isTerminal(), isQuiet);
-        answeredAt = session.monotonicTime();
+        lastResponseAt = session.monotonicTime();
     }
 
     static Subcommand command() {
@@ -93,7 +93,7 @@ final class VolumeBackup {
         ProgressPoller.pollUntil(
                 session,
                 () -> hasEnded(id),
-                TransferWatch.INTERRUPTED,
+                TransferWatch.INTERRUPTED_EXIT_CODE,
                 () -> session.err()
                         .println(
                                 "\nThe %s continues in the background. `panal volume ls` shows it, and `panal volume cancel %s` ends it."
@@ -117,9 +117,9 @@ final class VolumeBackup {
         JsonObject volume;
         try {
             volume = VolumeCommands.fetchVolume(session.engine(), name);
-            answeredAt = session.monotonicTime();
+            lastResponseAt = session.monotonicTime();
         } catch (IOException silent) {
-            if (session.monotonicTime().minus(answeredAt).compareTo(TransferWatch.MANAGERS_TIMEOUT) > 0) {
+            if (session.monotonicTime().minus(lastResponseAt).compareTo(TransferWatch.MANAGERS_TIMEOUT) > 0) {
                 throw CommandFailure.because(
                         "the manager does not tell the backup's end (%s): look at `panal volume snapshots %s`"
                                 .formatted(silent.getMessage(), name));
@@ -131,9 +131,9 @@ final class VolumeBackup {
                     ? "waiting for " + volume.text("WaitsFor")
                     : (isCheck() ? "trying its backup" : "saving " + Sizes.decimal(volume.number("SizeBytes"))) + " on "
                             + volume.text("Hostname");
-            if (!step.equals(told)) {
+            if (!step.equals(lastStatus)) {
                 display.updateLine(name, step);
-                told = step;
+                lastStatus = step;
             }
             return false;
         }

@@ -61,12 +61,12 @@ final class VolumeCarry {
     private static int carry(List<String> names, Arguments arguments, Session session)
             throws CommandFailure, IOException {
         boolean isBack = arguments.isOn("back");
-        String given = arguments.text("node");
-        Map<String, Server> servers = given.isEmpty() ? locateVolumes(names, isBack, session.engine()) : Map.of();
-        Server otherwise = given.equals("self") || given.isEmpty() ? new Server("", "") : new Server(given, given);
+        String requestedNode = arguments.text("node");
+        Map<String, Server> servers = requestedNode.isEmpty() ? locateVolumes(names, isBack, session.engine()) : Map.of();
+        Server defaultServer = requestedNode.equals("self") || requestedNode.isEmpty() ? new Server("", "") : new Server(requestedNode, requestedNode);
         List<DockerVolumes.Carry> carries = names.stream()
                 .map(name -> new DockerVolumes.Carry(
-                        servers.getOrDefault(name, otherwise).id(), name, arguments.text("as"), isBack))
+                        servers.getOrDefault(name, defaultServer).id(), name, arguments.text("as"), isBack))
                 .toList();
         int status = 0;
         for (DockerVolumes.Outcome outcome : DockerVolumes.carry(session.engine(), carries)) {
@@ -78,7 +78,7 @@ final class VolumeCarry {
                                         carry.name(),
                                         outcome.isChanged() ? "now" : "already",
                                         isBack ? "Docker" : "Panal",
-                                        displayName(servers.getOrDefault(carry.name(), otherwise)
+                                        displayName(servers.getOrDefault(carry.name(), defaultServer)
                                                 .hostname()),
                                         carry.newName().isEmpty() ? "" : ", as " + carry.newName()));
                 session.out().flush();

@@ -49,7 +49,7 @@ final class VolumeFailover {
             }
         }
         new TransferWatch(
-                        session, name, Set.of(begin(volume, session)), TransferWatch.TAKEOVER, arguments.isOn("quiet"))
+                        session, name, Set.of(begin(volume, session)), TransferWatch.FAILOVER_KIND, arguments.isOn("quiet"))
                 .await();
         return 0;
     }

@@ -17,7 +17,7 @@ import java.util.Set;
 
 /// `volume restore`, `snapshots` and `repository`. The volume need not exist for them.
 final class VolumeRestore {
-    private static final String FROM =
+    private static final String FROM_OPTION =
             "--from string   Secret with the repository's settings (default: the label io.panal.backup.to)\n";
 
     private VolumeRestore() {}
@@ -27,7 +27,7 @@ final class VolumeRestore {
                 "panal volume restore",
                 "[OPTIONS] VOLUME [SNAPSHOT|latest]",
                 "Replace a volume by its last good backup, or by SNAPSHOT; its previous files are set aside",
-                "--as string   Restore into this other volume\n" + FROM + """
+                "--as string   Restore into this other volume\n" + FROM_OPTION + """
                 --node string   Node that gets the volume (default: its own, if that is up)
                 --only   Leave the other volumes of its service as they are
                 -q, --quiet   Suppress progress output
@@ -57,39 +57,39 @@ final class VolumeRestore {
     }
 
     /// @return the transfer's id
-    static String announce(String name, JsonObject begun, Session session) throws CommandFailure, IOException {
-        List<String> others = begun.texts("Companions");
+    static String announce(String name, JsonObject response, Session session) throws CommandFailure, IOException {
+        List<String> others = response.texts("Companions");
         session.out()
                 .println("Restoring snapshot %s of %s into %s%s."
                         .formatted(
-                                begun.text("Snapshot.ID"),
-                                SnapshotRows.time(begun.tree("Snapshot")),
+                                response.text("Snapshot.ID"),
+                                SnapshotRows.time(response.tree("Snapshot")),
                                 name,
                                 others.isEmpty() ? "" : ", together with " + String.join(", ", others)));
-        if (begun.has("Newer")) {
+        if (response.has("Newer")) {
             session.out().flush();
             session.err()
                     .println(
                             "Warning: the repository also has the newer snapshot %s of %s, of which the swarm has no record. If you trust it: `panal volume restore %s %1$s`"
-                                    .formatted(begun.text("Newer.ID"), SnapshotRows.time(begun.tree("Newer")), name));
+                                    .formatted(response.text("Newer.ID"), SnapshotRows.time(response.tree("Newer")), name));
         }
         JsonObject volume = VolumeCommands.fetchVolume(session.engine(), name);
         if (!volume.text("LastCheck.Error").isEmpty()
-                && !volume.text("LastGoodCheck.Snapshot").equals(begun.text("Snapshot.ID"))) {
+                && !volume.text("LastGoodCheck.Snapshot").equals(response.text("Snapshot.ID"))) {
             session.out().flush();
             session.err()
                     .println(
                             "Warning: the last check of a backup of %1$s failed: %2$s. `panal volume snapshots %1$s` lists earlier ones."
                                     .formatted(name, volume.text("LastCheck.Error")));
         }
-        for (String secret : begun.texts("ChangedSecrets")) {
+        for (String secret : response.texts("ChangedSecrets")) {
             session.out().flush();
             session.err()
                     .println(
                             "Warning: secret %s has changed since this snapshot of %s. If the data has the previous password or key, the application is locked out: give its services the previous secret again, or change it in the data."
                                     .formatted(secret, name));
         }
-        return begun.text("ID");
+        return response.text("ID");
     }
 
     static Subcommand repositoryCommand() {
@@ -134,7 +134,7 @@ final class VolumeRestore {
                 "panal volume snapshots",
                 "[OPTIONS] VOLUME",
                 "List the backups of a volume",
-                FROM + "--node string   Node to ask, if the repository is a directory (default: the volume's)\n",
+                FROM_OPTION + "--node string   Node to ask, if the repository is a directory (default: the volume's)\n",
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(usage, (arguments, session) -> {
             session.out().print(SnapshotRows.table(session.engine().get(snapshotsPath(arguments))));

@@ -51,10 +51,10 @@ class HostChecksTest {
         Files.writeString(file, text);
     }
 
-    private static void assertSingleFinding(List<Finding> findings, String what, String cure) {
+    private static void assertSingleFinding(List<Finding> findings, String description, String remedy) {
         assertThat(findings).singleElement().satisfies(finding -> {
-            assertThat(finding.description()).contains(what);
-            assertThat(finding.remedy()).contains(cure);
+            assertThat(finding.description()).contains(description);
+            assertThat(finding.remedy()).contains(remedy);
         });
     }
 

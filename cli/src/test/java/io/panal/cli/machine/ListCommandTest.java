@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ListCommandTest {
-    private static final List<MachineListing> TWO =
+    private static final List<MachineListing> TWO_MACHINES =
             List.of(listing("default", MachineState.RUNNING, "28.5.2"), listing("node2", MachineState.STOPPED, ""));
 
     private static MachineListing listing(String name, MachineState state, String version) {
@@ -49,19 +49,19 @@ class ListCommandTest {
         var table = "table {{.Name}}\t{{.Active}}\t{{.DriverName}}\t{{.State}}\t{{.URL}}\t{{.Swarm}}"
                 + "\t{{.DockerVersion}}\t{{.Error}}";
         var active = "tcp://192.168.66.100:2376";
-        assertThat(ListCommand.render(table, TWO, active)).isEqualTo("""
+        assertThat(ListCommand.render(table, TWO_MACHINES, active)).isEqualTo("""
                 NAME      ACTIVE   DRIVER   STATE     URL                         SWARM     DOCKER    ERRORS
                 default   *        local    Running   tcp://192.168.66.100:2376   manager   v28.5.2  \s
                 node2     -        local    Stopped                                         Unknown  \s
                 """);
-        assertThat(ListCommand.render("table", TWO, active)).isEqualTo(ListCommand.render(table, TWO, active));
+        assertThat(ListCommand.render("table", TWO_MACHINES, active)).isEqualTo(ListCommand.render(table, TWO_MACHINES, active));
     }
 
     @Test
     void aFormatPrintsHeadersOnlyWithTheTablePrefix() {
-        assertThat(ListCommand.render("{{.Name}}: {{.State}}", TWO, ""))
+        assertThat(ListCommand.render("{{.Name}}: {{.State}}", TWO_MACHINES, ""))
                 .isEqualTo("default: Running\nnode2: Stopped\n");
-        assertThat(ListCommand.render("table {{.Name}}\\t{{.DriverName}}", TWO, ""))
+        assertThat(ListCommand.render("table {{.Name}}\\t{{.DriverName}}", TWO_MACHINES, ""))
                 .isEqualTo("NAME      DRIVER\ndefault   local\nnode2     local\n");
     }
 
@@ -79,7 +79,7 @@ class ListCommandTest {
             """)
     void filtersKeepWhatMatches(String filter, String names) throws Exception {
         var filters = ListFilters.parse(List.of(filter));
-        assertThat(TWO.stream()
+        assertThat(TWO_MACHINES.stream()
                         .filter(filters::accept)
                         .map(listing -> listing.name().text()))
                 .containsExactlyElementsOf(names.isEmpty() ? List.of() : List.of(names.split(" ")));

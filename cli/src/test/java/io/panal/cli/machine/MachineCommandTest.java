@@ -73,9 +73,9 @@ class MachineCommandTest {
             """)
     @RequiresRoot
     void aUsageErrorHasDockerMachinesMessage(String line, String error) {
-        var said = runMachineCommand(line);
-        assertThat(said.err()).isEqualTo(error + "\n");
-        assertThat(said.exit()).isEqualTo(1);
+        var result = runMachineCommand(line);
+        assertThat(result.err()).isEqualTo(error + "\n");
+        assertThat(result.exit()).isEqualTo(1);
     }
 
     @Test
@@ -87,9 +87,9 @@ class MachineCommandTest {
 
     @Test
     void theVirtualBoxDriverIsAcceptedWithANotice() {
-        var said = runMachineCommand("create --driver virtualbox --virtualbox-cpu-count 1 not_a_host_name");
-        assertThat(said.exit()).isEqualTo(1);
-        assertThat(said.err())
+        var result = runMachineCommand("create --driver virtualbox --virtualbox-cpu-count 1 not_a_host_name");
+        assertThat(result.exit()).isEqualTo(1);
+        assertThat(result.err())
                 .contains("Panal creates a machine of namespaces instead")
                 .contains("Error creating machine: ");
     }
@@ -105,8 +105,8 @@ class MachineCommandTest {
     @RequiresRoot
     void anEmptyStorageListsNothingAndIsNotMade() {
         var missing = storage.resolve("missing");
-        var said = runMachineCommand("-s " + missing + " ls");
-        assertThat(said.out()).isEqualTo("NAME   ACTIVE   DRIVER   STATE   URL   SWARM   DOCKER   ERRORS\n");
+        var result = runMachineCommand("-s " + missing + " ls");
+        assertThat(result.out()).isEqualTo("NAME   ACTIVE   DRIVER   STATE   URL   SWARM   DOCKER   ERRORS\n");
         assertThat(runMachineCommand("ls -q --storage-path " + missing).out()).isEmpty();
         assertThat(missing).doesNotExist();
     }
@@ -125,8 +125,8 @@ class MachineCommandTest {
 
     @Test
     void ignoredFlagsAreAcceptedWithAWarning() {
-        var said = runMachineCommand("create --swarm --virtualbox-ui-type gui --engine-storage-driver aufs a_b");
-        assertThat(said.err())
+        var result = runMachineCommand("create --swarm --virtualbox-ui-type gui --engine-storage-driver aufs a_b");
+        assertThat(result.err())
                 .contains("Warning: --swarm has no effect: classic Swarm no longer exists.")
                 .contains("Warning: --engine-storage-driver has no effect: Panal's daemon has no such setting")
                 .contains("Warning: --virtualbox-ui-type has no effect: a local machine has no virtual hardware");

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 
 /// A swarm in which one node's network has one difference until it is repaired.
 class NetworkDoctorTest {
-    private static final String NODES = """
+    private static final String RESPONSE_TEMPLATE = """
             {"Scope":"%s","Nodes":[
             {"ID":"a1","Hostname":"m1","Error":"","Differences":[],"Problems":[]},
             {"ID":"b2","Hostname":"m2","Error":"%s","Differences":[%s],"Problems":[%s]}]}""";
-    private static final String WELL = NODES.formatted("swarm", "", "", "");
-    private static final String BROKEN = NODES.formatted("swarm", "", """
+    private static final String HEALTHY_RESPONSE = RESPONSE_TEMPLATE.formatted("swarm", "", "", "");
+    private static final String BROKEN_RESPONSE = RESPONSE_TEMPLATE.formatted("swarm", "", """
             {"Where":"node","What":"interface ingress0","Found":"missing","Wanted":"present"}""", "");
     private static final String TABLE = """
             NODE      WHERE     WHAT                 FOUND     DESIRED
@@ -34,16 +34,16 @@ class NetworkDoctorTest {
             """;
 
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    private final List<String> asked = new ArrayList<>();
-    private String state = BROKEN;
+    private final List<String> requestedPaths = new ArrayList<>();
+    private String state = BROKEN_RESPONSE;
 
     private final class Node implements EngineTransport {
         @Override
         public Response send(String method, String path, String headers, byte[] body) {
             String response = path.endsWith("/_ping") ? "OK" : state;
-            asked.add(URLDecoder.decode(path, StandardCharsets.UTF_8));
+            requestedPaths.add(URLDecoder.decode(path, StandardCharsets.UTF_8));
             if (path.contains("/repair")) {
-                state = WELL;
+                state = HEALTHY_RESPONSE;
             }
             return new Response(200, Map.of(), new ByteArrayInputStream(response.getBytes(StandardCharsets.UTF_8)));
         }
@@ -86,7 +86,7 @@ class NetworkDoctorTest {
 
     @Test
     void anUnreachableNodeIsReportedWithExitCodeOne() {
-        state = NODES.formatted("swarm", "it is down: heartbeat failure", "", "");
+        state = RESPONSE_TEMPLATE.formatted("swarm", "it is down: heartbeat failure", "", "");
         assertThat(run()).isEqualTo(1);
         assertThat(printed.toString(StandardCharsets.UTF_8))
                 .isEqualTo("node m2 did not respond: it is down: heartbeat failure\n");
@@ -94,7 +94,7 @@ class NetworkDoctorTest {
 
     @Test
     void aNodesProblemIsReported() {
-        state = NODES.formatted("swarm", "", "", "\"a firewall drops\"");
+        state = RESPONSE_TEMPLATE.formatted("swarm", "", "", "\"a firewall drops\"");
         assertThat(run()).isEqualTo(1);
         assertThat(printed.toString(StandardCharsets.UTF_8)).isEqualTo("node m2: a firewall drops\n");
     }
@@ -112,7 +112,7 @@ class NetworkDoctorTest {
     @Test
     void onlyTheNamedNodesAreQueried() {
         run("--node", "m1", "--node", "m2");
-        assertThat(asked)
+        assertThat(requestedPaths)
                 .anySatisfy(path -> assertThat(path).endsWith("?filters={\"node\":{\"m1\":true,\"m2\":true}}"));
     }
 }

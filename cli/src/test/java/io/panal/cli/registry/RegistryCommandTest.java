@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 /// A swarm with two managers; the client talks to the first.
 class RegistryCommandTest {
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    private final List<String> asked = new ArrayList<>();
-    private String keeper = "";
+    private final List<String> writeRequests = new ArrayList<>();
+    private String storageNodeId = "";
     private String problem = "";
 
     private final class Node implements EngineTransport {
@@ -33,10 +33,10 @@ class RegistryCommandTest {
         public Response send(String method, String path, String headers, byte[] body) throws IOException {
             String place = path.replaceFirst("^/v[0-9.]+", "");
             if (!method.equals("GET") && !method.equals("HEAD")) {
-                asked.add(method + " " + place);
+                writeRequests.add(method + " " + place);
             }
             if (place.startsWith("/swarm/update")) {
-                keeper = JsonObject.of(Json.read(body)).strings("Labels").getOrDefault("panal.registry", "");
+                storageNodeId = JsonObject.of(Json.read(body)).strings("Labels").getOrDefault("panal.registry", "");
             }
             byte[] response = respond(place).getBytes(StandardCharsets.UTF_8);
             return new Response(200, Map.of(), new ByteArrayInputStream(response));
@@ -49,10 +49,10 @@ class RegistryCommandTest {
                     "[{\"ID\":\"a1\",\"Spec\":{\"Role\":\"manager\"},\"Status\":{\"State\":\"ready\"}},{\"ID\":\"b2\",\"Status\":{\"State\":\"down\"}}]";
                 case "/swarm" ->
                     "{\"Version\":{\"Index\":7},\"Spec\":{\"Labels\":{\"own\":\"x\",\"panal.registry\":\"%s\"}}}"
-                            .formatted(keeper);
+                            .formatted(storageNodeId);
                 case "/panal/registry" ->
                     "{\"Keeper\":\"%s\",\"Hostname\":\"%s\",\"Address\":\"127.0.0.1:5000\",\"Problem\":\"%s\"}"
-                            .formatted(keeper, keeper.isEmpty() ? "" : "host-" + keeper, problem);
+                            .formatted(storageNodeId, storageNodeId.isEmpty() ? "" : "host-" + storageNodeId, problem);
                 default -> "";
             };
         }
@@ -80,8 +80,8 @@ class RegistryCommandTest {
         assertThat(run()).isZero();
         assertThat(run()).isZero();
 
-        assertThat(asked).containsExactly("POST /swarm/update?version=7");
-        assertThat(keeper).isEqualTo("a1");
+        assertThat(writeRequests).containsExactly("POST /swarm/update?version=7");
+        assertThat(storageNodeId).isEqualTo("a1");
         assertThat(output())
                 .startsWith(
                         "The swarm's registry is at 127.0.0.1:5000 on every node. Node host-a1 stores the images.\n")
@@ -90,11 +90,11 @@ class RegistryCommandTest {
 
     @Test
     void aRegistryOnADownNodeIsRecreatedOnThisNode() {
-        keeper = "b2";
+        storageNodeId = "b2";
 
         assertThat(run()).isZero();
 
-        assertThat(keeper).isEqualTo("a1");
+        assertThat(storageNodeId).isEqualTo("a1");
     }
 
     @Test
@@ -110,7 +110,7 @@ class RegistryCommandTest {
     @Test
     void statusReportsWhetherARegistryExists() {
         assertThat(run("status")).isEqualTo(1);
-        keeper = "b2";
+        storageNodeId = "b2";
         assertThat(run("status")).isZero();
 
         assertThat(output()).contains("has no registry", "Node host-b2 stores the images.");
@@ -118,16 +118,16 @@ class RegistryCommandTest {
 
     @Test
     void imagesAreDeletedOnTheNodeThatKeepsThem() {
-        keeper = "b2";
+        storageNodeId = "b2";
         assertThat(run("rm", "app")).isEqualTo(1);
         assertThat(output()).contains("cannot delete a single one");
         assertThat(run("rm")).isZero();
         assertThat(output()).contains("Node host-b2 stores the registry's images. Run this command there");
-        assertThat(asked).containsExactly("DELETE /panal/registry");
-        asked.clear();
+        assertThat(writeRequests).containsExactly("DELETE /panal/registry");
+        writeRequests.clear();
 
-        keeper = "a1";
+        storageNodeId = "a1";
         assertThat(run("rm")).isZero();
-        assertThat(asked).containsExactly("POST /swarm/update?version=7", "DELETE /panal/registry");
+        assertThat(writeRequests).containsExactly("POST /swarm/update?version=7", "DELETE /panal/registry");
     }
 }

@@ -22,15 +22,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// From a compose file and Traefik's own files to the rules of a route, or the reason for none.
 class RoutePreviewTest {
-    private static final String HASH = "$2y$05$" + "a".repeat(53);
+    private static final String PASSWORD_HASH = "$2y$05$" + "a".repeat(53);
 
     @TempDir
-    private Path place;
+    private Path directory;
 
     @BeforeEach
     void writeMiddlewares() throws IOException {
-        Files.createDirectories(place.resolve("etc/rules/more"));
-        Files.writeString(place.resolve("etc/rules/more/guards.toml"), """
+        Files.createDirectories(directory.resolve("etc/rules/more"));
+        Files.writeString(directory.resolve("etc/rules/more/guards.toml"), """
                 [http.middlewares.Staff.chain]
                 middlewares = ["lan", "password", "gzip"]
                 [http.middlewares.lan.ipAllowList]
@@ -48,13 +48,13 @@ class RoutePreviewTest {
                 clientAuthType = "RequireAndVerifyClientCert"
                 [tls.options.modern]
                 minVersion = "VersionTLS13"
-                """.formatted(HASH));
+                """.formatted(PASSWORD_HASH));
     }
 
     /// @param label a label below `traefik.`; `r.` is the router
     private String preview(String flag, String label, String... options) throws IOException {
         Path file = Files.writeString(
-                place.resolve("s.yml"), """
+                directory.resolve("s.yml"), """
                 services:
                   traefik:
                     image: traefik:v3.7
@@ -85,7 +85,7 @@ class RoutePreviewTest {
         var out = new PrintStream(bytes, true, UTF_8);
         int status = new Cli(List.of())
                 .run(words, Map.of(), new Session.Streams(InputStream.nullInputStream(), out, out, false));
-        assertThat(bytes.toString(UTF_8)).doesNotContain(HASH);
+        assertThat(bytes.toString(UTF_8)).doesNotContain(PASSWORD_HASH);
         return bytes.toString(UTF_8) + "status " + status;
     }
 
@@ -135,17 +135,17 @@ class RoutePreviewTest {
             http: [                                                                           ; is not YAML
             """)
     void anyFileMayGuardARoute(String content, String expected) throws IOException {
-        Files.writeString(place.resolve("etc/rules/other.yml"), content);
+        Files.writeString(directory.resolve("etc/rules/other.yml"), content);
         assertThat(preview("api", "r.middlewares=gzip@file")).contains(expected);
     }
 
     @Test
     void aStaticFileReplacesTheFlagsAndACopyReplacesASecret() throws IOException {
-        Files.writeString(place.resolve("etc/traefik.yml"), """
+        Files.writeString(directory.resolve("etc/traefik.yml"), """
                 entryPoints: {safe: {address: ':8443', http: {middlewares: [listed@file]}}}
                 providers: {swarm: {}, file: {filename: /etc/traefik/rules/more/guards.toml}}
                 """);
-        Path users = Files.writeString(place.resolve("users"), "ana:" + HASH);
+        Path users = Files.writeString(directory.resolve("users"), "ana:" + PASSWORD_HASH);
         assertThat(preview("api", "r.tls=true", "--traefik-file", "/run/secrets/users=" + users))
                 .contains("a.test [users] ok");
     }
@@ -156,7 +156,7 @@ class RoutePreviewTest {
                         "providers.file.directory=/elsewhere",
                         "r.middlewares=lan@file",
                         "--traefik-file",
-                        place + "/etc"))
+                        directory + "/etc"))
                 .contains("a.test [allow] ok");
     }
 
@@ -172,7 +172,7 @@ class RoutePreviewTest {
             service: y                     ; http://192.0.2.1      ; gets no route: a URL
             """)
     void aRouterOfAFileLeadsToAServiceOfTheSwarm(String options, String url, String expected) throws IOException {
-        Files.writeString(place.resolve("etc/rules/other.yml"), """
+        Files.writeString(directory.resolve("etc/rules/other.yml"), """
                 http:
                   routers: {x: {rule: "Host(`b.test`)", %s}}
                   services: {y: {loadBalancer: {servers: [{url: "%s"}]}}}

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 class SwarmInviteTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final List<String> asked = new ArrayList<>();
+    private final List<String> requests = new ArrayList<>();
 
     private final class Manager implements EngineTransport {
         @Override
         public Response send(String method, String path, String headers, byte[] body) {
             if (!path.contains("/_ping")) {
-                asked.add(method + " " + path.replaceFirst("^/v[0-9.]+", "") + " "
+                requests.add(method + " " + path.replaceFirst("^/v[0-9.]+", "") + " "
                         + new String(body, StandardCharsets.UTF_8));
             }
             byte[] response = method.equals("POST") && path.endsWith("/invitations")
@@ -64,7 +64,7 @@ class SwarmInviteTest {
                         "--port=3000"))
                 .isZero();
 
-        assertThat(asked).containsExactly("POST /panal/invitations {\"Manager\":true,\"Seconds\":5400,\"Port\":3000}");
+        assertThat(requests).containsExactly("POST /panal/invitations {\"Manager\":true,\"Seconds\":5400,\"Port\":3000}");
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .isEqualTo(
                         "(curl -sSk --noproxy '*' --pinnedpubkey 'sha256//KEY=' 'https://[fd00::1]:3000/join?SECRET' || echo exit 1) | $(command -v sudo) sh\n");
@@ -78,7 +78,7 @@ class SwarmInviteTest {
         assertThat(run(InputStream.nullInputStream(), "swarm", "invite", "--revoke"))
                 .isZero();
 
-        assertThat(asked).containsExactly("DELETE /panal/invitations ");
+        assertThat(requests).containsExactly("DELETE /panal/invitations ");
         assertThat(out.size()).isZero();
     }
 
@@ -88,6 +88,6 @@ class SwarmInviteTest {
 
         assertThat(run(in, "swarm", "join", "--token", "-", "10.0.0.1:2377")).isZero();
 
-        assertThat(asked.getFirst()).startsWith("POST /swarm/join ").contains("\"JoinToken\":\"SWMTKN-1-a-b\"");
+        assertThat(requests.getFirst()).startsWith("POST /swarm/join ").contains("\"JoinToken\":\"SWMTKN-1-a-b\"");
     }
 }

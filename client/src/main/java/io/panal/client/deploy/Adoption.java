@@ -29,7 +29,7 @@ final class Adoption {
                     List.of(JsonObject.empty().put("Target", stack + "_default").map()));
         }
         for (JsonObject network : task.trees("Networks")) {
-            if (!NetworkSpec.OF_NODE.contains(network.text("Target"))) {
+            if (!NetworkSpec.PREDEFINED_DRIVERS.contains(network.text("Target"))) {
                 network.put(
                         "Aliases",
                         Stream.concat(network.texts("Aliases").stream(), Stream.of(key))

@@ -38,7 +38,7 @@ final class CanonicalSpec {
             Map.entry("RollbackConfig.Order", "stop-first"));
 
     /// Members for which a missing value differs from every value.
-    private static final Set<String> SPOKEN = Set.of(
+    private static final Set<String> PRESENCE_SENSITIVE = Set.of(
             "TaskTemplate.ContainerSpec.Init",
             "TaskTemplate.Resources.SwapBytes",
             "TaskTemplate.Resources.MemorySwappiness",
@@ -90,11 +90,11 @@ final class CanonicalSpec {
         if (job.has("MaxConcurrent") && !job.has("TotalCompletions")) {
             job.put("TotalCompletions", job.at("MaxConcurrent"));
         }
-        JsonObject meant = JsonObject.of(stripDefaults("", plain.map()));
-        if (!meant.has("Mode")) {
-            meant.make("Mode.Replicated");
+        JsonObject canonical = JsonObject.of(stripDefaults("", plain.map()));
+        if (!canonical.has("Mode")) {
+            canonical.make("Mode.Replicated");
         }
-        return meant;
+        return canonical;
     }
 
     static String normalizeImage(String name) {
@@ -146,7 +146,7 @@ final class CanonicalSpec {
             case Map<?, ?> members -> stripObjectDefaults(path, members);
             case List<?> elements -> stripListDefaults(path, elements);
             case Object one when one.equals(DEFAULTS.get(path)) -> null;
-            case Object one when DEFAULTS.containsKey(path) || SPOKEN.contains(path) -> one;
+            case Object one when DEFAULTS.containsKey(path) || PRESENCE_SENSITIVE.contains(path) -> one;
             case String text when text.isEmpty() -> null;
             case Number number when number.doubleValue() == 0 -> null;
             case Boolean flag when !flag -> null;
@@ -155,14 +155,14 @@ final class CanonicalSpec {
     }
 
     private static @Nullable Object stripObjectDefaults(String path, Map<?, ?> members) {
-        Map<String, @Nullable Object> said = new TreeMap<>();
+        Map<String, @Nullable Object> retained = new TreeMap<>();
         members.forEach((name, member) -> {
-            Object told = hasUserDefinedKeys(path) ? member : stripDefaults(path.isEmpty() ? "" + name : path + "." + name, member);
-            if (told != null) {
-                said.put(String.valueOf(name), told);
+            Object stripped = hasUserDefinedKeys(path) ? member : stripDefaults(path.isEmpty() ? "" + name : path + "." + name, member);
+            if (stripped != null) {
+                retained.put(String.valueOf(name), stripped);
             }
         });
-        return said.isEmpty() && !SPOKEN.contains(path) ? null : said;
+        return retained.isEmpty() && !PRESENCE_SENSITIVE.contains(path) ? null : retained;
     }
 
     /// Whether users choose the names of the members, such as labels; an empty value is valid there.
@@ -171,16 +171,16 @@ final class CanonicalSpec {
     }
 
     private static @Nullable Object stripListDefaults(String path, List<?> elements) {
-        List<Object> said = new ArrayList<>(elements.size());
+        List<Object> retained = new ArrayList<>(elements.size());
         for (Object element : elements) {
-            Object told = element instanceof String ? element : stripDefaults(path, element);
-            if (told != null) {
-                said.add(told);
+            Object stripped = element instanceof String ? element : stripDefaults(path, element);
+            if (stripped != null) {
+                retained.add(stripped);
             }
         }
         if (UNORDERED.contains(path)) {
-            said.sort(Comparator.comparing(Json::plain));
+            retained.sort(Comparator.comparing(Json::plain));
         }
-        return said.isEmpty() ? null : said;
+        return retained.isEmpty() ? null : retained;
     }
 }

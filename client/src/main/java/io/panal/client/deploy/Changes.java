@@ -27,7 +27,7 @@ record Changes(
     /// @param specs the target's services with pinned images
     /// @param prune whether to remove objects that are no longer in the file
     static Changes between(
-            CurrentStack present, TargetStack target, FileVersions holders, List<JsonObject> specs, boolean prune) {
+            CurrentStack present, TargetStack target, FileVersions versions, List<JsonObject> specs, boolean prune) {
         var changes = new Changes(
                 new ArrayList<>(),
                 new ArrayList<>(),
@@ -35,7 +35,7 @@ record Changes(
                 new ArrayList<>(),
                 new ArrayList<>(),
                 new ArrayList<>());
-        changes.addParts(present, target, holders);
+        changes.addParts(present, target, versions);
         Map<String, String> networks = present.networks();
         Set<String> desired = new HashSet<>();
         for (JsonObject spec : specs) {
@@ -47,7 +47,7 @@ record Changes(
                 changes.pruneOrKeep(new DeploymentStep.RemoveService(service), prune, changes.serviceRemovals);
             }
         });
-        changes.addUnused(present, target, holders, specs, prune);
+        changes.addUnused(present, target, versions, specs, prune);
         return changes;
     }
 
@@ -72,7 +72,7 @@ record Changes(
         }
     }
 
-    private void addParts(CurrentStack present, TargetStack target, FileVersions holders) {
+    private void addParts(CurrentStack present, TargetStack target, FileVersions versions) {
         for (JsonObject network : target.of(ObjectKind.NETWORK)) {
             if (!present.of(ObjectKind.NETWORK).containsKey(network.text("Name"))) {
                 parts.add(new DeploymentStep.CreateObject(ObjectKind.NETWORK, network, JsonObject.empty()));
@@ -80,7 +80,7 @@ record Changes(
         }
         for (ObjectKind kind : ObjectKind.FILES) {
             for (JsonObject file : target.of(kind)) {
-                switch (holders.of(kind).get(file.text("Name"))) {
+                switch (versions.of(kind).get(file.text("Name"))) {
                     case FileVersions.FileVersion.ToCreate(String _, JsonObject body, JsonObject previous) ->
                         parts.add(new DeploymentStep.CreateObject(kind, body, previous));
                     case FileVersions.FileVersion.Existing(String _, JsonObject object) ->
@@ -124,7 +124,7 @@ record Changes(
 
     /// Removes former versions and copies of files, except those that a service needs for a rollback.
     private void addUnused(
-            CurrentStack present, TargetStack target, FileVersions holders, List<JsonObject> specs, boolean prune) {
+            CurrentStack present, TargetStack target, FileVersions versions, List<JsonObject> specs, boolean prune) {
         Set<String> used = new HashSet<>();
         specs.forEach(spec -> addReferences(spec, used));
         Set<String> removed = new HashSet<>();
@@ -141,7 +141,7 @@ record Changes(
         for (ObjectKind kind : ObjectKind.FILES) {
             Set<String> files = names(target.of(kind));
             Set<String> holding = new HashSet<>();
-            holders.of(kind).values().forEach(holder -> holding.add(holder.name()));
+            versions.of(kind).values().forEach(holder -> holding.add(holder.name()));
             present.of(kind).forEach((name, object) -> {
                 var removal = new DeploymentStep.RemoveObject(kind, object);
                 boolean isUsed = holding.contains(name)

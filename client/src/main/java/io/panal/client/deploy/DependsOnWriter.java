@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /// Writes the label with a service's dependencies as the key `depends_on`.
 final class DependsOnWriter {
-    private static final Dependency PLAIN = new Dependency(Condition.SERVICE_STARTED, Optional.of(true), false);
+    private static final Dependency DEFAULT_DEPENDENCY = new Dependency(Condition.SERVICE_STARTED, Optional.of(true), false);
 
     private DependsOnWriter() {}
 
@@ -40,7 +40,7 @@ final class DependsOnWriter {
         dependencies.forEach((name, dependency) -> written.put(
                 name.substring(stack.name().length() + 1), options(dependency).map()));
         return Optional.of(
-                dependencies.values().stream().allMatch(PLAIN::equals) ? List.copyOf(written.keySet()) : written);
+                dependencies.values().stream().allMatch(DEFAULT_DEPENDENCY::equals) ? List.copyOf(written.keySet()) : written);
     }
 
     private static boolean isExpressible(String name, Dependency dependency, RunningStack stack) {

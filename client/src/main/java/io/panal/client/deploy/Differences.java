@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Differences as lines: `-` for a former value, `+` for a new one.
 final class Differences {
-    private static final int MOST_LINES = 40;
+    private static final int DIFF_LINES_MAX = 40;
 
     /// The keys whose texts are names of the swarm's objects.
     private static final List<String> NEVER_HIDDEN = List.of("image", "ports", "networks", "secrets", "configs");
@@ -71,22 +71,22 @@ final class Differences {
     }
 
     private void diffLists(String path, List<?> previous, List<?> desired) {
-        List<Object> gone = new ArrayList<>(previous);
-        gone.removeAll(desired);
-        List<Object> come = new ArrayList<>(desired);
-        come.removeAll(previous);
-        if (gone.isEmpty() && come.isEmpty()) {
+        List<Object> removed = new ArrayList<>(previous);
+        removed.removeAll(desired);
+        List<Object> added = new ArrayList<>(desired);
+        added.removeAll(previous);
+        if (removed.isEmpty() && added.isEmpty()) {
             // Only the order differs.
-            gone.add(previous);
-            come.add(desired);
+            removed.add(previous);
+            added.add(desired);
         }
-        boolean lookAlike = gone.stream()
-                .anyMatch(one -> come.stream()
+        boolean lookAlike = removed.stream()
+                .anyMatch(one -> added.stream()
                         .anyMatch(other -> ComposeNames.value(path, one).equals(ComposeNames.value(path, other))));
-        for (Object one : gone) {
+        for (Object one : removed) {
             add("-", path, lookAlike ? Json.plain(one) : one);
         }
-        for (Object one : come) {
+        for (Object one : added) {
             add("+", path, lookAlike ? Json.plain(one) : one);
         }
     }
@@ -135,7 +135,7 @@ final class Differences {
         });
         signs.values().removeIf(String::isEmpty);
         return signs.entrySet().stream()
-                .map(each -> each.getValue() + each.getKey())
+                .map(change -> change.getValue() + change.getKey())
                 .toList();
     }
 
@@ -159,11 +159,11 @@ final class Differences {
     }
 
     private static List<String> truncate(List<String> lines) {
-        if (lines.size() <= MOST_LINES) {
+        if (lines.size() <= DIFF_LINES_MAX) {
             return lines;
         }
-        List<String> cut = new ArrayList<>(lines.subList(0, MOST_LINES));
-        cut.add("  and " + (lines.size() - MOST_LINES) + " more lines");
+        List<String> cut = new ArrayList<>(lines.subList(0, DIFF_LINES_MAX));
+        cut.add("  and " + (lines.size() - DIFF_LINES_MAX) + " more lines");
         return cut;
     }
 }

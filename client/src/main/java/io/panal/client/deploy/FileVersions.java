@@ -22,7 +22,7 @@ import java.util.TreeMap;
 /// @param versions versions by the name in the compose file
 record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
 
-    private static final int LONGEST_NAME = 64;
+    private static final int NAME_LENGTH_MAX = 64;
     private static final int HASH_DIGITS = 8;
 
     /// The object for a file.
@@ -71,10 +71,10 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
     }
 
     private static FileVersion resolveVersion(
-            EngineClient engine, ObjectKind kind, JsonObject file, Map<String, JsonObject> there) throws IOException {
+            EngineClient engine, ObjectKind kind, JsonObject file, Map<String, JsonObject> existing) throws IOException {
         String name = file.text("Name");
         JsonObject previous = JsonObject.empty();
-        for (JsonObject object : there.values()) {
+        for (JsonObject object : existing.values()) {
             if (baseName(object).equals(name)) {
                 if (object.text("CreatedAt").compareTo(previous.text("CreatedAt")) > 0) {
                     previous = object;
@@ -84,12 +84,12 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
                 }
             }
         }
-        if (!there.containsKey(name)) {
+        if (!existing.containsKey(name)) {
             return new FileVersion.ToCreate(name, file, previous);
         }
         String hash = hash(
                 kind == ObjectKind.SECRET ? engine.get(Operation.SWARM_INSPECT).text("ID") : "", file);
-        String version = name.substring(0, Math.min(name.length(), LONGEST_NAME - HASH_DIGITS - 1)) + "_" + hash;
+        String version = name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX - HASH_DIGITS - 1)) + "_" + hash;
         JsonObject body = file.copy().put("Name", version);
         body.make("Labels").put(Label.VERSION_OF.key(), name);
         return new FileVersion.ToCreate(version, body, previous);

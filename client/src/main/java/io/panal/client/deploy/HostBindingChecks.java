@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 /// Finds updates that part a service from its node or its daemon, as a file from before a migration does.
 record HostBindingChecks(List<String> warnings, List<String> refusals) {
-    private static final String ID = "node\\.id[=!]=[a-z0-9]{25}";
+    private static final String NODE_ID_CONSTRAINT = "node\\.id[=!]=[a-z0-9]{25}";
 
     static HostBindingChecks of(ParallelRequests requests, Changes changes) throws IOException {
         var ties = new HostBindingChecks(new ArrayList<>(), new ArrayList<>());
@@ -27,8 +27,8 @@ record HostBindingChecks(List<String> warnings, List<String> refusals) {
 
     /// Unlike a name or a label, an unknown id will never belong to a node.
     private void checkNodeIds(ParallelRequests requests, DeploymentStep.Update update) throws IOException {
-        List<String> previous = constraints(update.previous(), ID);
-        List<String> added = new ArrayList<>(constraints(update.desired(), ID));
+        List<String> previous = constraints(update.previous(), NODE_ID_CONSTRAINT);
+        List<String> added = new ArrayList<>(constraints(update.desired(), NODE_ID_CONSTRAINT));
         added.removeAll(previous);
         if (previous.isEmpty() || added.isEmpty()) {
             return;
@@ -69,10 +69,10 @@ record HostBindingChecks(List<String> warnings, List<String> refusals) {
                 .toList();
     }
 
-    private static List<String> bindSources(JsonObject spec, Predicate<String> counts) {
+    private static List<String> bindSources(JsonObject spec, Predicate<String> filter) {
         return spec.trees("TaskTemplate.ContainerSpec.Mounts").stream()
                 .map(mount -> mount.text("Source"))
-                .filter(source -> source.startsWith("/") && counts.test(source))
+                .filter(source -> source.startsWith("/") && filter.test(source))
                 .toList();
     }
 }

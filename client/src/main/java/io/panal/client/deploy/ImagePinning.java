@@ -52,22 +52,22 @@ public record ImagePinning(
         return sendsLogins ? RegistryLogin.header(configuration, image(spec)) : "";
     }
 
-    Pinned pin(ParallelRequests requests, List<JsonObject> services, Map<String, JsonObject> there) throws IOException {
-        List<String> asked = services.stream()
-                .filter(spec -> needsResolution(spec, there) && !built.containsKey(image(spec)))
+    Pinned pin(ParallelRequests requests, List<JsonObject> services, Map<String, JsonObject> currentServices) throws IOException {
+        List<String> imagesToResolve = services.stream()
+                .filter(spec -> needsResolution(spec, currentServices) && !built.containsKey(image(spec)))
                 .map(ImagePinning::image)
                 .distinct()
                 .toList();
-        List<ParallelRequests.EngineCall<Optional<RegistryImage>>> works = new ArrayList<>();
-        for (String image : asked) {
+        List<ParallelRequests.EngineCall<Optional<RegistryImage>>> lookups = new ArrayList<>();
+        for (String image : imagesToResolve) {
             String header = sendsLogins ? RegistryLogin.header(configuration, image) : "";
-            works.add(engine -> RegistryImage.resolve(engine, image, header));
+            lookups.add(engine -> RegistryImage.resolve(engine, image, header));
         }
-        List<Optional<RegistryImage>> responses = requests.runAll(works);
+        List<Optional<RegistryImage>> responses = requests.runAll(lookups);
         Map<String, RegistryImage> found = new LinkedHashMap<>();
         built.forEach((image, pushedTo) -> pushedTo.ifPresent(registry -> found.put(image, registry)));
-        for (int i = 0; i < asked.size(); i++) {
-            String image = asked.get(i);
+        for (int i = 0; i < imagesToResolve.size(); i++) {
+            String image = imagesToResolve.get(i);
             responses.get(i).ifPresent(registry -> found.put(image, registry));
         }
         List<JsonObject> specs = new ArrayList<>();
@@ -77,11 +77,11 @@ public record ImagePinning(
             String image = image(spec);
             container(spec).put("Image", image);
             RegistryImage registry = found.get(image);
-            if (registry != null && !runsWithoutPlatforms(image, spec, there)) {
+            if (registry != null && !runsWithoutPlatforms(image, spec, currentServices)) {
                 pin(spec, image, registry);
-            } else if (isRunning(image, spec, there)) {
-                keepRunningImage(spec, there.getOrDefault(spec.text("Name"), JsonObject.empty()));
-            } else if (asked.contains(image) && !warnings.contains(RegistryImage.unresolvedWarning(image))) {
+            } else if (isRunning(image, spec, currentServices)) {
+                keepRunningImage(spec, currentServices.getOrDefault(spec.text("Name"), JsonObject.empty()));
+            } else if (imagesToResolve.contains(image) && !warnings.contains(RegistryImage.unresolvedWarning(image))) {
                 warnings.add(RegistryImage.unresolvedWarning(image));
             }
             specs.add(spec);
@@ -89,10 +89,10 @@ public record ImagePinning(
         return new Pinned(specs, warnings);
     }
 
-    private boolean needsResolution(JsonObject spec, Map<String, JsonObject> there) {
+    private boolean needsResolution(JsonObject spec, Map<String, JsonObject> currentServices) {
         return switch (resolution) {
             case ALWAYS -> true;
-            case CHANGED -> !isRunning(image(spec), spec, there);
+            case CHANGED -> !isRunning(image(spec), spec, currentServices);
             case NEVER -> false;
         };
     }
@@ -106,8 +106,8 @@ public record ImagePinning(
     }
 
     /// Whether the service uses this image already, with any digest, or as the copy that came from Docker.
-    private static boolean isRunning(String image, JsonObject spec, Map<String, JsonObject> there) {
-        JsonObject service = there.getOrDefault(spec.text("Name"), JsonObject.empty());
+    private static boolean isRunning(String image, JsonObject spec, Map<String, JsonObject> currentServices) {
+        JsonObject service = currentServices.getOrDefault(spec.text("Name"), JsonObject.empty());
         String deployed = service.text("Spec.TaskTemplate.ContainerSpec.Image");
         String written = service.strings("Spec.Labels").getOrDefault("com.docker.stack.image", "");
         if (deployed.contains(":moved-")
@@ -121,10 +121,10 @@ public record ImagePinning(
     }
 
     /// The registry could only add platforms to a digest that runs already, and that would replace the tasks.
-    private static boolean runsWithoutPlatforms(String image, JsonObject spec, Map<String, JsonObject> there) {
+    private static boolean runsWithoutPlatforms(String image, JsonObject spec, Map<String, JsonObject> currentServices) {
         return ImageNames.hasDigest(image)
-                && isRunning(image, spec, there)
-                && there.getOrDefault(spec.text("Name"), JsonObject.empty())
+                && isRunning(image, spec, currentServices)
+                && currentServices.getOrDefault(spec.text("Name"), JsonObject.empty())
                         .trees("Spec.TaskTemplate.Placement.Platforms")
                         .isEmpty();
     }

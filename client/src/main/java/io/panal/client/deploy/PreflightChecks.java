@@ -24,7 +24,7 @@ import java.util.TreeSet;
 
 /// Finds what the swarm would refuse, before anything is changed.
 final class PreflightChecks {
-    private static final String VXLAN = "com.docker.network.driver.overlay.vxlanid_list";
+    private static final String VXLAN_IDS_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
 
     private PreflightChecks() {}
 
@@ -132,13 +132,13 @@ final class PreflightChecks {
                 .toList();
     }
 
-    private static String fetchDenial(EngineClient engine, DeploymentStep step, List<String> made) throws IOException {
+    private static String fetchDenial(EngineClient engine, DeploymentStep step, List<String> pendingObjects) throws IOException {
         JsonObject spec = step.spec().copy();
         JsonObject task = spec.tree("TaskTemplate");
         task.put(
                 "Networks",
                 task.trees("Networks").stream()
-                        .filter(network -> !made.contains("network " + network.text("Target")))
+                        .filter(network -> !pendingObjects.contains("network " + network.text("Target")))
                         .map(JsonObject::map)
                         .toList());
         for (ObjectKind kind : ObjectKind.FILES) {
@@ -282,7 +282,7 @@ final class PreflightChecks {
     /// Without the VXLAN ids, which each swarm chooses for itself.
     static Map<String, String> options(JsonObject network) {
         Map<String, String> options = new TreeMap<>(network.strings("Options"));
-        options.remove(VXLAN);
+        options.remove(VXLAN_IDS_OPTION);
         return options;
     }
 

@@ -72,12 +72,12 @@ final class ProjectWriter {
         return project.root;
     }
 
-    private void addService(JsonObject given) {
-        JsonObject spec = CanonicalSpec.of(given, RunningStack.names(networks));
+    private void addService(JsonObject serviceSpec) {
+        JsonObject spec = CanonicalSpec.of(serviceSpec, RunningStack.names(networks));
         String name = definitions.shortName(spec.text("Name"));
         JsonObject service = JsonObject.empty();
         root.make("services").put(name, service);
-        addImage(spec, given.strings("Labels").getOrDefault(StackPlan.IMAGE_LABEL, ""), service);
+        addImage(spec, serviceSpec.strings("Labels").getOrDefault(StackPlan.IMAGE_LABEL, ""), service);
         putConverted(spec.trees("EndpointSpec.Ports"), service, "ports", ProjectWriter::toComposePort);
         List<JsonObject> mounts = spec.trees(CONTAINER + "Mounts");
         putConverted(mounts.stream().filter(mount -> !mount.has(TMPFS_OPTIONS)).toList(), service, "volumes", this::toComposeMount);
@@ -101,12 +101,12 @@ final class ProjectWriter {
         addDeploy(spec, service);
     }
 
-    private void addImage(JsonObject spec, String typed, JsonObject service) {
+    private void addImage(JsonObject spec, String labelledImage, JsonObject service) {
         String image = spec.text(CONTAINER + "Image");
         if (!hasDigests) {
             // `service update --image` leaves the label as it was.
-            boolean isTyped = List.of(image, ImageNames.withoutDigest(image)).contains(CanonicalSpec.normalizeImage(typed));
-            service.put("image", isTyped ? typed : ImageNames.withoutDigest(image));
+            boolean isTyped = List.of(image, ImageNames.withoutDigest(image)).contains(CanonicalSpec.normalizeImage(labelledImage));
+            service.put("image", isTyped ? labelledImage : ImageNames.withoutDigest(image));
             return;
         }
         service.put("image", image);
@@ -242,7 +242,7 @@ final class ProjectWriter {
             String target = attachment.text("Target");
             JsonObject written = ComposeKeyWriter.of(attachment, "DriverOpts=driver_opts");
             List<String> aliases = new ArrayList<>(attachment.texts("Aliases"));
-            if (!NetworkSpec.OF_NODE.contains(target) && !aliases.remove(name)) {
+            if (!NetworkSpec.PREDEFINED_DRIVERS.contains(target) && !aliases.remove(name)) {
                 written.put("use_service_name_alias", false);
             }
             put(written, "aliases", aliases);
@@ -269,7 +269,7 @@ final class ProjectWriter {
                 .toList();
     }
 
-    private static <T> void putConverted(List<T> given, JsonObject to, String key, Function<T, Object> form) {
-        put(to, key, given.stream().map(form).toList());
+    private static <T> void putConverted(List<T> elements, JsonObject to, String key, Function<T, Object> converter) {
+        put(to, key, elements.stream().map(converter).toList());
     }
 }

@@ -25,12 +25,12 @@ import java.util.stream.Collectors;
 
 /// Waits until all tasks of a stack run, and watches changed services for their monitoring period.
 public final class Rollout {
-    private static final Duration MONITOR_PERIOD = Duration.ofSeconds(5);
+    private static final Duration DEFAULT_MONITOR_PERIOD = Duration.ofSeconds(5);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
-    private static final int MOST_LINES = 20;
-    private static final int LONGEST_ERROR = 75;
-    private static final int CRASH_LOOP = 3;
-    private static final int INTERRUPTED = 130;
+    private static final int PROGRESS_LINES_MAX = 20;
+    private static final int ERROR_LENGTH_MAX = 75;
+    private static final int CRASH_LOOP_FAILURES = 3;
+    private static final int INTERRUPTED_EXIT_CODE = 130;
 
     private final ClientSession session;
     private final EngineClient engine;
@@ -38,15 +38,15 @@ public final class Rollout {
     private final Set<String> changed;
     private final Duration deadline;
     private final ProgressDisplay display;
-    private final Map<String, String> shown = new HashMap<>();
-    private final Map<String, Duration> doneSince = new HashMap<>();
+    private final Map<String, String> displayedLines = new HashMap<>();
+    private final Map<String, Duration> convergedSince = new HashMap<>();
     /// The canonical specifications of changed services when they were first seen.
     private final Map<String, JsonObject> deployed = new TreeMap<>();
 
-    private Duration answered;
+    private Duration lastResponseAt;
 
     /// A service has failed when so many tasks of one of its slots have.
-    private int mostFailures = Integer.MAX_VALUE;
+    private int slotFailuresMax = Integer.MAX_VALUE;
 
     private Rollout(ClientSession session, String stack, Set<String> changed, Duration timeout, ProgressDisplay display)
             throws CommandFailure {
@@ -54,8 +54,8 @@ public final class Rollout {
         this.engine = session.engine();
         this.stack = stack;
         this.changed = new HashSet<>(changed);
-        this.answered = session.monotonicTime();
-        this.deadline = answered.plus(timeout);
+        this.lastResponseAt = session.monotonicTime();
+        this.deadline = lastResponseAt.plus(timeout);
         this.display = display;
     }
 
@@ -66,7 +66,7 @@ public final class Rollout {
             throws CommandFailure, IOException {
         var display = new ProgressDisplay(session.out(), session.isTerminal(), quiet);
         var rollout = new Rollout(session, stack, changed, timeout, display);
-        ProgressPoller.pollUntil(session, rollout::poll, INTERRUPTED, rollout::onInterrupt);
+        ProgressPoller.pollUntil(session, rollout::poll, INTERRUPTED_EXIT_CODE, rollout::onInterrupt);
     }
 
     /// Like [#await], inside a server: it looks less often, and a crash loop ends the waiting, since nobody can
@@ -74,7 +74,7 @@ public final class Rollout {
     public static void follow(ClientSession session, String stack, Set<String> changed, Duration timeout)
             throws CommandFailure, IOException, InterruptedException {
         var rollout = new Rollout(session, stack, changed, timeout, new ProgressDisplay(session.out(), false, false));
-        rollout.mostFailures = CRASH_LOOP;
+        rollout.slotFailuresMax = CRASH_LOOP_FAILURES;
         while (!rollout.poll()) {
             session.pause(Duration.ofSeconds(1));
         }
@@ -111,39 +111,39 @@ public final class Rollout {
     }
 
     private boolean poll() throws CommandFailure, IOException {
-        StackProgress seen;
+        StackProgress snapshot;
         try {
-            seen = fetchProgress();
-            answered = session.monotonicTime();
+            snapshot = fetchProgress();
+            lastResponseAt = session.monotonicTime();
         } catch (IOException failure) {
-            boolean passes = FailureKind.of(failure) == FailureKind.NOBODY_THERE
-                    && session.monotonicTime().minus(answered).compareTo(RESPONSE_TIMEOUT) < 0;
-            if (passes) {
+            boolean isTransient = FailureKind.of(failure) == FailureKind.NOBODY_THERE
+                    && session.monotonicTime().minus(lastResponseAt).compareTo(RESPONSE_TIMEOUT) < 0;
+            if (isTransient) {
                 return false;
             }
             throw failure;
         }
-        failIfChangedByOthers(seen.services());
+        failIfChangedByOthers(snapshot.services());
         boolean isOver = true;
-        boolean isWell = true;
-        for (Map.Entry<String, ProgressState> entry : seen.progress().entrySet()) {
-            ProgressState standing = entry.getValue();
-            boolean isStable = isStable(seen.services().getOrDefault(entry.getKey(), JsonObject.empty()), standing);
-            isWell &= standing.isDone();
-            isOver &= isStable || seen.hasFailed(entry.getKey());
+        boolean allConverged = true;
+        for (Map.Entry<String, ProgressState> entry : snapshot.progress().entrySet()) {
+            ProgressState state = entry.getValue();
+            boolean isStable = isStable(snapshot.services().getOrDefault(entry.getKey(), JsonObject.empty()), state);
+            allConverged &= state.isDone();
+            isOver &= isStable || snapshot.hasFailed(entry.getKey());
         }
         // If everything runs already, the last line is enough.
-        if (!isOver || !isWell || !shown.isEmpty()) {
-            show(seen);
+        if (!isOver || !allConverged || !displayedLines.isEmpty()) {
+            show(snapshot);
         }
-        if (isOver && isWell) {
-            String services = formatCount(seen.services().size(), "service");
-            display.printMessage("", "Stack %s runs: %s, %s.".formatted(stack, services, formatCount(seen.runningTasks(), "task")));
-            problems(seen).forEach(session.err()::println);
+        if (isOver && allConverged) {
+            String services = formatCount(snapshot.services().size(), "service");
+            display.printMessage("", "Stack %s runs: %s, %s.".formatted(stack, services, formatCount(snapshot.runningTasks(), "task")));
+            problems(snapshot).forEach(session.err()::println);
             return true;
         }
         if (isOver || session.monotonicTime().compareTo(deadline) > 0) {
-            throw CommandFailure.because(describeFailure(seen));
+            throw CommandFailure.because(describeFailure(snapshot));
         }
         return false;
     }
@@ -172,8 +172,8 @@ public final class Rollout {
         return service.text("UpdateStatus.State").equals("updating");
     }
 
-    private static String formatCount(long count, String thing) {
-        return count + " " + thing + (count == 1 ? "" : "s");
+    private static String formatCount(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
     }
 
     private StackProgress fetchProgress() throws IOException {
@@ -214,60 +214,60 @@ public final class Rollout {
 
     /// A service that was rolled back runs, but not as the file describes it.
     private ProgressState progressOf(JsonObject service, List<JsonObject> tasks, Set<String> active) {
-        ProgressState standing = ProgressState.of(service, tasks, active);
-        if (standing.failure().isEmpty()
-                && !standing.isDone()
-                && standing.lacking().stream().anyMatch(this::keepsFailing)) {
-            standing = new ProgressState(
-                    standing.running(),
-                    standing.desired(),
-                    standing.lacking(),
+        ProgressState state = ProgressState.of(service, tasks, active);
+        if (state.failure().isEmpty()
+                && !state.isDone()
+                && state.lacking().stream().anyMatch(this::keepsFailing)) {
+            state = new ProgressState(
+                    state.running(),
+                    state.desired(),
+                    state.lacking(),
                     "its tasks fail again and again; the swarm goes on trying");
         }
         return changed.contains(service.text("Spec.Name")) && isRolledBack(service)
                 ? new ProgressState(
-                        standing.running(),
-                        standing.desired(),
-                        standing.lacking(),
+                        state.running(),
+                        state.desired(),
+                        state.lacking(),
                         "rolled back: " + service.text("UpdateStatus.Message"))
-                : standing;
+                : state;
     }
 
-    private boolean keepsFailing(List<JsonObject> place) {
-        return place.stream()
+    private boolean keepsFailing(List<JsonObject> slotTasks) {
+        return slotTasks.stream()
                         .filter(task -> List.of("failed", "rejected").contains(task.text("Status.State")))
                         .count()
-                >= mostFailures;
+                >= slotFailuresMax;
     }
 
     /// Whether all its tasks run; for a changed service also whether they did for its monitoring period.
-    private boolean isStable(JsonObject service, ProgressState standing) {
+    private boolean isStable(JsonObject service, ProgressState state) {
         String name = service.text("Spec.Name");
-        if (!standing.isDone()) {
-            doneSince.remove(name);
+        if (!state.isDone()) {
+            convergedSince.remove(name);
             return false;
         }
-        boolean isJob = service.has("JobStatus") && standing.running() > 0;
+        boolean isJob = service.has("JobStatus") && state.running() > 0;
         if (isJob || !changed.contains(name)) {
             return true;
         }
         long monitor = service.number("Spec.UpdateConfig.Monitor");
-        Duration period = monitor == 0 ? MONITOR_PERIOD : Duration.ofNanos(monitor);
-        Duration since = doneSince.computeIfAbsent(name, _ -> session.monotonicTime());
+        Duration period = monitor == 0 ? DEFAULT_MONITOR_PERIOD : Duration.ofNanos(monitor);
+        Duration since = convergedSince.computeIfAbsent(name, _ -> session.monotonicTime());
         return !isUpdating(service) && session.monotonicTime().minus(since).compareTo(period) >= 0;
     }
 
-    private void show(StackProgress seen) {
-        seen.progress()
-                .forEach((name, standing) ->
-                        show(name, standing, seen.services().getOrDefault(name, JsonObject.empty())));
-        if (seen.services().size() > MOST_LINES) {
-            showIfChanged(stack, seen.runningTasks() + " of " + seen.desiredTasks() + " tasks run", true);
+    private void show(StackProgress snapshot) {
+        snapshot.progress()
+                .forEach((name, state) ->
+                        show(name, state, snapshot.services().getOrDefault(name, JsonObject.empty())));
+        if (snapshot.services().size() > PROGRESS_LINES_MAX) {
+            showIfChanged(stack, snapshot.runningTasks() + " of " + snapshot.desiredTasks() + " tasks run", true);
         }
     }
 
-    private void show(String name, ProgressState standing, JsonObject service) {
-        String error = standing.lacking().stream()
+    private void show(String name, ProgressState state, JsonObject service) {
+        String error = state.lacking().stream()
                 // A failed task is replaced at once, so its error is seldom that of the newest task.
                 .flatMap(List::stream)
                 .filter(MissingTaskReasons::hasFailed)
@@ -281,30 +281,30 @@ public final class Rollout {
                 .or(() -> service.texts("Waits").stream().findFirst())
                 .map(text -> ": " + truncateForTerminal(text.replace('\n', ' ')))
                 .orElse("");
-        String text = ProgressState.formatTaskCount(standing.running(), standing.desired(), service) + " run" + error;
+        String text = ProgressState.formatTaskCount(state.running(), state.desired(), service) + " run" + error;
         // Without a terminal every change is a new line, so print only results and errors.
-        boolean matters = session.isTerminal() || standing.isDone() || !error.isEmpty();
-        showIfChanged(name, text, matters && (shown.containsKey(name) || shown.size() < MOST_LINES));
+        boolean matters = session.isTerminal() || state.isDone() || !error.isEmpty();
+        showIfChanged(name, text, matters && (displayedLines.containsKey(name) || displayedLines.size() < PROGRESS_LINES_MAX));
     }
 
     /// A line of a terminal is redrawn, so it must not wrap. Elsewhere the end of an error may say what to do.
     private String truncateForTerminal(String error) {
-        return session.isTerminal() ? Text.truncate(error, LONGEST_ERROR) : error;
+        return session.isTerminal() ? Text.truncate(error, ERROR_LENGTH_MAX) : error;
     }
 
-    private void showIfChanged(String name, String text, boolean matters) {
-        if (matters && !text.equals(shown.put(name, text))) {
+    private void showIfChanged(String name, String text, boolean isVisible) {
+        if (isVisible && !text.equals(displayedLines.put(name, text))) {
             display.updateLine(name, text);
         }
     }
 
-    private String describeFailure(StackProgress seen) throws IOException {
+    private String describeFailure(StackProgress snapshot) throws IOException {
         var reasons = new MissingTaskReasons(engine, session.now());
         List<String> lines = new ArrayList<>();
         lines.add("stack %s does not run completely: %d of %d tasks run"
-                .formatted(stack, seen.runningTasks(), seen.desiredTasks()));
-        for (Map.Entry<String, ProgressState> entry : seen.progress().entrySet()) {
-            JsonObject service = seen.services().getOrDefault(entry.getKey(), JsonObject.empty());
+                .formatted(stack, snapshot.runningTasks(), snapshot.desiredTasks()));
+        for (Map.Entry<String, ProgressState> entry : snapshot.progress().entrySet()) {
+            JsonObject service = snapshot.services().getOrDefault(entry.getKey(), JsonObject.empty());
             if (!entry.getValue().isDone()) {
                 lines.addAll(reasons.explain(service, entry.getValue()));
                 if (changed.contains(entry.getKey()) && isRolledBack(service)) {
@@ -314,13 +314,13 @@ public final class Rollout {
                 lines.add(entry.getKey() + ": its tasks run, but their monitoring period has not ended");
             }
         }
-        lines.addAll(problems(seen));
+        lines.addAll(problems(snapshot));
         return String.join("\n", lines);
     }
 
-    private List<String> problems(StackProgress seen) throws IOException {
+    private List<String> problems(StackProgress snapshot) throws IOException {
         return ProblemList.describeForServices(
-                seen.services().values().stream()
+                snapshot.services().values().stream()
                         .map(service -> service.text("ID"))
                         .collect(Collectors.toSet()),
                 engine,

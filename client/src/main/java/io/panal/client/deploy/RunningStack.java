@@ -84,12 +84,12 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
         List<String> lines = new ArrayList<>(PreflightChecks.check(present, target));
         lines.addAll(PreflightChecks.findWarnings(present, target));
         PreflightChecks.findMissingExternals(present, target).forEach(problem -> lines.add(problem.message()));
-        FileVersions holders = FileVersions.read(requests, target, present);
+        FileVersions versions = FileVersions.read(requests, target, present);
         List<JsonObject> specs = ImagePinning.withoutLogins(ImagePinning.Resolution.NEVER)
                 .pin(requests, target.services(), named)
                 .specs();
-        specs.forEach(spec -> StackChanges.resolveReferences(spec, present, holders));
-        Changes changes = Changes.between(present, target, holders, specs, true);
+        specs.forEach(spec -> StackChanges.resolveReferences(spec, present, versions));
+        Changes changes = Changes.between(present, target, versions, specs, true);
         // A file has only the objects that services use, and an adopted service may need a new network.
         changes.unused().clear();
         changes.parts().removeIf(step -> step.subject().equals("network " + defaultNetwork()));

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// The leader checks `depends_on` against the specifications that it has. If it got the application first, the
 /// former migration would count as completed.
 final class ServiceOrder {
-    private final Map<String, PendingStep> open = new LinkedHashMap<>();
+    private final Map<String, PendingStep> pending = new LinkedHashMap<>();
 
     private record PendingStep(DeploymentStep step, Set<String> dependencies) {}
 
@@ -24,29 +24,29 @@ final class ServiceOrder {
             JsonObject spec = step.spec();
             ServiceExtensions extensions =
                     Settings.ofService(spec.strings("Labels")).extensions();
-            open.put(spec.text("Name"), new PendingStep(step, extensions.dependsOn().keySet()));
+            pending.put(spec.text("Name"), new PendingStep(step, extensions.dependsOn().keySet()));
         }
     }
 
     boolean isEmpty() {
-        return open.isEmpty();
+        return pending.isEmpty();
     }
 
     /// The steps that wait for no other. In a circle these are all, so that the swarm refuses it.
     List<DeploymentStep> next() {
-        List<DeploymentStep> ready = open.values().stream()
-                .filter(one -> one.dependencies().stream().noneMatch(open::containsKey))
+        List<DeploymentStep> ready = pending.values().stream()
+                .filter(one -> one.dependencies().stream().noneMatch(pending::containsKey))
                 .map(PendingStep::step)
                 .toList();
         return ready.isEmpty() ? steps() : ready;
     }
 
     List<DeploymentStep> steps() {
-        return open.values().stream().map(PendingStep::step).toList();
+        return pending.values().stream().map(PendingStep::step).toList();
     }
 
     void replace(DeploymentStep step) {
-        open.computeIfPresent(step.spec().text("Name"), (_, previous) -> new PendingStep(step, previous.dependencies()));
+        pending.computeIfPresent(step.spec().text("Name"), (_, previous) -> new PendingStep(step, previous.dependencies()));
     }
 
     /// The steps of services that still have the ports for which others were refused.
@@ -56,7 +56,7 @@ final class ServiceOrder {
                 .flatMap(failure ->
                         failure instanceof RefusedException refused ? refused.portHolder().stream() : Stream.empty())
                 .toList();
-        return open.entrySet().stream()
+        return pending.entrySet().stream()
                 .filter(one -> holders.contains(one.getKey()))
                 .map(one -> one.getValue().step())
                 .toList();
@@ -66,12 +66,12 @@ final class ServiceOrder {
     ///
     /// @return whether there was one
     boolean advance(List<StepOutcome> outcomes) {
-        int before = open.size();
+        int before = pending.size();
         for (StepOutcome outcome : outcomes) {
             if (outcome.failure().isEmpty()) {
-                open.remove(outcome.step().spec().text("Name"));
+                pending.remove(outcome.step().spec().text("Name"));
             }
         }
-        return open.size() < before;
+        return pending.size() < before;
     }
 }

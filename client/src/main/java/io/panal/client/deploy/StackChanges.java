@@ -25,12 +25,12 @@ record StackChanges(
         if (!refusals.isEmpty() || !PreflightChecks.findMissingExternals(present, target).isEmpty()) {
             return new StackChanges(present, NONE, refusals, List.of(), Set.of());
         }
-        FileVersions holders = FileVersions.read(requests, target, present);
+        FileVersions versions = FileVersions.read(requests, target, present);
         ImagePinning.Pinned pinned = pinning.pin(requests, target.services(), present.services());
-        pinned.specs().forEach(spec -> resolveReferences(spec, present, holders));
+        pinned.specs().forEach(spec -> resolveReferences(spec, present, versions));
         List<String> warnings = new ArrayList<>(PreflightChecks.findWarnings(present, target));
         warnings.addAll(pinned.warnings());
-        Changes changes = Changes.between(present, target, holders, pinned.specs(), prune);
+        Changes changes = Changes.between(present, target, versions, pinned.specs(), prune);
         VolumeNotes volumes = VolumeNotes.of(requests, target, changes);
         warnings.addAll(volumes.warnings());
         HostBindingChecks ties = HostBindingChecks.of(requests, changes);
@@ -44,15 +44,15 @@ record StackChanges(
     }
 
     /// Fills in the secrets and configs, and keeps the counter of `service update --force`.
-    static void resolveReferences(JsonObject spec, CurrentStack present, FileVersions holders) {
-        JsonObject there = present.services().getOrDefault(spec.text("Name"), JsonObject.empty());
-        spec.make("TaskTemplate").put("ForceUpdate", there.number("Spec.TaskTemplate.ForceUpdate"));
-        LabelledSecrets.resolveVersions(spec, holders.of(ObjectKind.SECRET));
+    static void resolveReferences(JsonObject spec, CurrentStack present, FileVersions versions) {
+        JsonObject currentService = present.services().getOrDefault(spec.text("Name"), JsonObject.empty());
+        spec.make("TaskTemplate").put("ForceUpdate", currentService.number("Spec.TaskTemplate.ForceUpdate"));
+        LabelledSecrets.resolveVersions(spec, versions.of(ObjectKind.SECRET));
         for (ObjectKind kind : ObjectKind.FILES) {
             Map<String, JsonObject> outside = present.outside(kind);
             for (JsonObject reference : spec.trees("TaskTemplate.ContainerSpec." + kind.referencesField())) {
                 String name = reference.text(kind.nameField());
-                switch (holders.of(kind).get(name)) {
+                switch (versions.of(kind).get(name)) {
                     case FileVersions.FileVersion.Existing(String held, JsonObject object) ->
                         reference.put(kind.nameField(), held).put(kind.idField(), kind.idOf(object));
                     case FileVersions.FileVersion.ToCreate(String held, JsonObject _, JsonObject _) ->

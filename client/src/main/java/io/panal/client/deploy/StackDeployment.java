@@ -23,18 +23,18 @@ import java.util.stream.Stream;
 /// for example after a change of the leader or a conflict with another client.
 public final class StackDeployment {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration PAUSE = Duration.ofMillis(300);
-    private static final int MOST_PASSES = 20;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(300);
+    private static final int PASSES_MAX = 20;
 
     private final ClientSession session;
     private final ParallelRequests requests;
     private final TargetStack target;
     private final ImagePinning pinning;
     private final boolean prune;
-    private final Map<String, String> ids = new HashMap<>();
-    private final Set<String> changed = new HashSet<>();
+    private final Map<String, String> createdIds = new HashMap<>();
+    private final Set<String> changedServices = new HashSet<>();
     private final String id = UUID.randomUUID().toString();
-    private String trouble = "";
+    private String lastError = "";
 
     /// @param prune whether to remove objects that are no longer in the file
     public StackDeployment(ClientSession session, TargetStack target, ImagePinning pinning, boolean prune)
@@ -83,16 +83,16 @@ public final class StackDeployment {
         first.volumes().forEach(session.out()::println);
         warn(first.warnings());
         StackChanges now = first;
-        for (int pass = 0; pass < MOST_PASSES; pass++) {
+        for (int pass = 0; pass < PASSES_MAX; pass++) {
             if (now.changes().isEmpty() || apply(now.changes())) {
                 throwIfRejected(executeInParallel(rollbackAcknowledgements(first)));
-                return changed;
+                return changedServices;
             }
             pause();
             now = computeValidChanges();
             refuseToOverwrite(first.present(), now);
         }
-        throw CommandFailure.because("stack %s could not be finished: %s".formatted(target.stack(), trouble));
+        throw CommandFailure.because("stack %s could not be finished: %s".formatted(target.stack(), lastError));
     }
 
     /// A service that was rolled back is a problem until it is written, also if the file has returned to what
@@ -137,15 +137,15 @@ public final class StackDeployment {
 
     /// If the very first connection fails, the address is probably wrong.
     private boolean mayBeTransient(IOException failure) {
-        return !changed.isEmpty() || !ids.isEmpty() || failure instanceof RefusedException;
+        return !changedServices.isEmpty() || !createdIds.isEmpty() || failure instanceof RefusedException;
     }
 
     /// Prints a new obstacle once.
     private void warnOnce(String subject, IOException failure) {
-        String told = subject + ": " + failure.getMessage();
-        if (!told.equals(trouble)) {
-            trouble = told;
-            warn(List.of(told));
+        String message = subject + ": " + failure.getMessage();
+        if (!message.equals(lastError)) {
+            lastError = message;
+            warn(List.of(message));
         }
     }
 
@@ -156,7 +156,7 @@ public final class StackDeployment {
 
     private void pause() throws CommandFailure {
         try {
-            session.pause(PAUSE);
+            session.pause(RETRY_DELAY);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw CommandFailure.because("interrupted");
@@ -194,13 +194,13 @@ public final class StackDeployment {
         return true;
     }
 
-    /// @param ofHolders the refusals of services that hold what others want
+    /// @param holderOutcomes the refusals of services that hold what others want
     /// @return whether these only waited for each other's routes, which they have now
-    private boolean exchangeRoutes(ServiceOrder services, List<StepOutcome> ofHolders) throws IOException {
+    private boolean exchangeRoutes(ServiceOrder services, List<StepOutcome> holderOutcomes) throws IOException {
         List<DeploymentStep.Update> holders = RouteExchange.findHolders(services.steps());
-        boolean isCircle = ofHolders.stream()
+        boolean isCircle = holderOutcomes.stream()
                 .allMatch(one -> services.portHolders(List.of(one)).stream().anyMatch(holders::contains));
-        if (ofHolders.isEmpty() || !isCircle) {
+        if (holderOutcomes.isEmpty() || !isCircle) {
             return false;
         }
         holders.forEach(holder -> session.out().println("Exchanging the routes of " + holder.subject()));
@@ -224,40 +224,40 @@ public final class StackDeployment {
             works.add(engine -> StepOutcome.execute(
                     step,
                     engine,
-                    ids,
+                    createdIds,
                     new StepOutcome.RequestContext(header, id, target, step.spec().text("Name"))));
         }
         List<StepOutcome> outcomes = requests.runAll(works);
         for (StepOutcome outcome : outcomes) {
             outcome.failure()
                     .ifPresentOrElse(
-                            failure -> trouble = outcome.step().subject() + ": " + failure.getMessage(),
+                            failure -> lastError = outcome.step().subject() + ": " + failure.getMessage(),
                             () -> onStepSucceeded(outcome));
         }
         session.out().flush();
         return outcomes;
     }
 
-    private void onStepSucceeded(StepOutcome done) {
-        DeploymentStep step = done.step();
+    private void onStepSucceeded(StepOutcome outcome) {
+        DeploymentStep step = outcome.step();
         String verb = switch (step) {
             case DeploymentStep.CreateObject make -> {
-                ids.put(step.subject(), make.kind().idOf(done.response()));
+                createdIds.put(step.subject(), make.kind().idOf(outcome.response()));
                 yield "Creating ";
             }
             case DeploymentStep.Create(JsonObject spec) -> {
-                changed.add(spec.text("Name"));
+                changedServices.add(spec.text("Name"));
                 yield "Creating ";
             }
             case DeploymentStep.Update update -> {
-                changed.add(update.spec().text("Name"));
+                changedServices.add(update.spec().text("Name"));
                 yield "Updating ";
             }
             case DeploymentStep.Relabel _ -> "Updating ";
             case DeploymentStep.RemoveService _, DeploymentStep.RemoveObject _ -> "Removing ";
         };
         session.out().println(verb + step.subject());
-        warn(done.warnings());
+        warn(outcome.warnings());
     }
 
     private static boolean needsAnotherPass(List<StepOutcome> outcomes) {

@@ -32,9 +32,9 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
     }
 
     /// @param ids the ids of newly created secrets and configs, by kind and name
-    static StepOutcome execute(DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext extras) {
+    static StepOutcome execute(DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext context) {
         try {
-            return new StepOutcome(step, send(step, engine, ids, extras), Optional.empty());
+            return new StepOutcome(step, send(step, engine, ids, context), Optional.empty());
         } catch (IOException failure) {
             return new StepOutcome(step, JsonObject.empty(), Optional.of(failure));
         }
@@ -63,9 +63,9 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
         return failure.map(FailureKind::of);
     }
 
-    private static JsonObject send(DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext extras)
+    private static JsonObject send(DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext context)
             throws IOException {
-        String header = extras.header();
+        String header = context.header();
         switch (step) {
             case DeploymentStep.CreateObject(ObjectKind kind, JsonObject body, JsonObject _) -> {
                 return engine.post(Verb.CREATE.of(kind.word()), body.map());
@@ -76,7 +76,7 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
             }
             case DeploymentStep.Create(JsonObject spec) -> {
                 return engine.post(
-                        extras.addParameters(RequestPath.of(Operation.SERVICE_CREATE)),
+                        context.addParameters(RequestPath.of(Operation.SERVICE_CREATE)),
                         withReferenceIds(spec, ids).map(),
                         header);
             }
@@ -85,14 +85,14 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
                 if (header.isEmpty()) {
                     query.with("registryAuthFrom", "spec");
                 }
-                return engine.post(extras.addParameters(query), withReferenceIds(update.spec(), ids).map(), header);
+                return engine.post(context.addParameters(query), withReferenceIds(update.spec(), ids).map(), header);
             }
             case DeploymentStep.RemoveService(JsonObject service) ->
                 engine.delete(RequestPath.of(Operation.SERVICE_REMOVE, service.text("ID"))
-                        .with("deployment", extras.deployment()));
+                        .with("deployment", context.deployment()));
             case DeploymentStep.RemoveObject(ObjectKind kind, JsonObject object) ->
                 engine.delete(RequestPath.of(Verb.REMOVE.of(kind.word()), kind.idOf(object))
-                        .with("deployment", extras.deployment()));
+                        .with("deployment", context.deployment()));
         }
         return JsonObject.empty();
     }

@@ -21,7 +21,7 @@ import java.util.Optional;
 /// @param variables the variables in the format of `.env`
 public record StoredComposeFile(long number, String text, String variables, String createdAt) {
 
-    private static final int LONGEST_STACK = 40;
+    private static final int STACK_NAME_LENGTH_MAX = 40;
 
     public static Optional<StoredComposeFile> read(EngineClient engine, String stack) throws IOException {
         Optional<JsonObject> newest = listConfigs(engine, stack).stream().max(Comparator.comparingLong(StoredComposeFile::numberOf));
@@ -38,7 +38,7 @@ public record StoredComposeFile(long number, String text, String variables, Stri
     ///
     /// @return false if another client has stored this number
     public boolean store(EngineClient engine, String stack) throws IOException {
-        String start = stack.length() <= LONGEST_STACK ? stack : "%.31s-%.8s".formatted(stack, Hashes.hex(stack));
+        String start = stack.length() <= STACK_NAME_LENGTH_MAX ? stack : "%.31s-%.8s".formatted(stack, Hashes.hex(stack));
         byte[] content =
                 Json.plain(Map.of("File", text, "Variables", variables)).getBytes(StandardCharsets.UTF_8);
         List<JsonObject> previous = listConfigs(engine, stack);

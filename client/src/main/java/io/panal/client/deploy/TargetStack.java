@@ -86,11 +86,11 @@ public record TargetStack(
                 .toList();
     }
 
-    private boolean shareVolume(String one, String other, Predicate<VolumeUse> counts) {
+    private boolean shareVolume(String one, String other, Predicate<VolumeUse> filter) {
         return volumeUses(one).stream()
-                .filter(counts)
+                .filter(filter)
                 .anyMatch(use ->
-                        volumeUses(other).stream().filter(counts).map(VolumeUse::name).anyMatch(use.name()::equals));
+                        volumeUses(other).stream().filter(filter).map(VolumeUse::name).anyMatch(use.name()::equals));
     }
 
     List<VolumeUse> volumeUses(String service) {

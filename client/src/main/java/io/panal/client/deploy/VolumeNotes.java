@@ -208,7 +208,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         });
     }
 
-    private void warn(DeploymentStep step, String what) {
-        warnings.add("Warning: " + step.subject() + " " + what);
+    private void warn(DeploymentStep step, String message) {
+        warnings.add("Warning: " + step.subject() + " " + message);
     }
 }

@@ -20,7 +20,7 @@ public final class EngineClient implements AutoCloseable {
 
     private final Supplier<EngineTransport> dial;
     private final EngineTransport connection;
-    private final String requested;
+    private final String requestedVersion;
     private String version = "";
     private boolean isPanal;
 
@@ -29,7 +29,7 @@ public final class EngineClient implements AutoCloseable {
     public EngineClient(Supplier<EngineTransport> dial, String desiredVersion) {
         this.dial = dial;
         this.connection = dial.get();
-        this.requested = desiredVersion;
+        this.requestedVersion = desiredVersion;
     }
 
     /// Another connection to the same daemon.
@@ -40,7 +40,7 @@ public final class EngineClient implements AutoCloseable {
     /// The negotiated API version, such as `1.41`.
     public String version() throws IOException {
         if (version.isEmpty()) {
-            version = requested.isEmpty() ? negotiateVersion() : requested;
+            version = requestedVersion.isEmpty() ? negotiateVersion() : requestedVersion;
         }
         return version;
     }

@@ -25,7 +25,7 @@ import javax.net.ssl.SSLException;
 ///
 /// @param closing closes the connection
 record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
     static EngineStreams open(DaemonAddress endpoint) throws IOException {
         try {
@@ -83,7 +83,7 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
                 ColdStartHandshake.prepare();
             }
             socket.setTcpNoDelay(true);
-            socket.connect(new InetSocketAddress(tcp.host(), tcp.port()), (int) TIMEOUT.toMillis());
+            socket.connect(new InetSocketAddress(tcp.host(), tcp.port()), (int) CONNECT_TIMEOUT.toMillis());
             if (endpoint.tls().isPresent()) {
                 socket = TlsSockets.handshake(socket, tcp, endpoint.tls().get());
             }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// HTTP/1.1 over one connection that stays open between requests.
 public final class HttpConnection implements EngineTransport {
-    private static final int PART = 65_536;
+    private static final int BUFFER_BYTES = 65_536;
 
     private final DaemonAddress endpoint;
     private @Nullable EngineStreams wire;
@@ -91,7 +91,7 @@ public final class HttpConnection implements EngineTransport {
     }
 
     private static void copy(InputStream body, OutputStream out, boolean inChunks) throws IOException {
-        byte[] part = new byte[PART];
+        byte[] part = new byte[BUFFER_BYTES];
         for (int count = body.read(part); count >= 0; count = body.read(part)) {
             if (count > 0) {
                 writeBodyPart(out, part, count, inChunks);
@@ -164,7 +164,7 @@ public final class HttpConnection implements EngineTransport {
             return new ResponseBody(in, ResponseBody.CHUNKED);
         }
         String length = headers.get("content-length");
-        return new ResponseBody(in, length == null ? ResponseBody.TO_THE_END : Long.parseLong(length));
+        return new ResponseBody(in, length == null ? ResponseBody.UNTIL_CLOSE : Long.parseLong(length));
     }
 
     static String readLine(InputStream in) throws IOException {

@@ -15,14 +15,14 @@ public final class ParallelRequests implements AutoCloseable {
     /// How many connections to a real daemon a client opens.
     public static final int CONNECTIONS = 4;
 
-    private final EngineClient first;
+    private final EngineClient primary;
     private final int connections;
     private final ConcurrentLinkedDeque<EngineClient> idle = new ConcurrentLinkedDeque<>();
 
-    /// @param first used alone if one connection is enough; stays open
+    /// @param primary used alone if one connection is enough; stays open
     /// @param connections the largest number of connections
-    public ParallelRequests(EngineClient first, int connections) {
-        this.first = first;
+    public ParallelRequests(EngineClient primary, int connections) {
+        this.primary = primary;
         this.connections = connections;
     }
 
@@ -36,21 +36,21 @@ public final class ParallelRequests implements AutoCloseable {
     ///
     /// @return the results in the given order
     /// @throws IOException the first failure, after all have ended
-    public <T> List<T> runAll(List<? extends EngineCall<? extends T>> works) throws IOException {
-        int helpers = Math.min(connections, works.size()) - 1;
+    public <T> List<T> runAll(List<? extends EngineCall<? extends T>> calls) throws IOException {
+        int helpers = Math.min(connections, calls.size()) - 1;
         if (helpers <= 0) {
-            var results = new ArrayList<T>(works.size());
-            for (EngineCall<? extends T> work : works) {
-                results.add(work.call(first));
+            var results = new ArrayList<T>(calls.size());
+            for (EngineCall<? extends T> call : calls) {
+                results.add(call.call(primary));
             }
             return results;
         }
         // Negotiate the version once, before other connections need it.
-        String version = first.version();
+        String version = primary.version();
         var next = new AtomicInteger();
-        var tasks = new ArrayList<FutureTask<T>>(works.size());
-        for (EngineCall<? extends T> work : works) {
-            tasks.add(new FutureTask<>(() -> callWithPooledClient(work, version)));
+        var tasks = new ArrayList<FutureTask<T>>(calls.size());
+        for (EngineCall<? extends T> call : calls) {
+            tasks.add(new FutureTask<>(() -> callWithPooledClient(call, version)));
         }
         try (var threads = CommandThreads.perTask()) {
             for (int i = 0; i <= helpers; i++) {
@@ -64,11 +64,11 @@ public final class ParallelRequests implements AutoCloseable {
         return collectResults(tasks);
     }
 
-    private <T> T callWithPooledClient(EngineCall<? extends T> work, String version) throws IOException {
+    private <T> T callWithPooledClient(EngineCall<? extends T> call, String version) throws IOException {
         EngineClient free = idle.pollFirst();
-        EngineClient engine = free == null ? first.withNewConnection(version) : free;
+        EngineClient engine = free == null ? primary.withNewConnection(version) : free;
         try {
-            return work.call(engine);
+            return call.call(engine);
         } finally {
             idle.addFirst(engine);
         }

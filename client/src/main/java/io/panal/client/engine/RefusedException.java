@@ -44,16 +44,16 @@ public final class RefusedException extends IOException {
         NO_ADDRESS("could not choose an IP address to advertise", "could not find the system's IP address"),
         OTHER;
 
-        private final Pattern words;
+        private final Pattern messagePattern;
 
         Kind(String... words) {
-            this.words = Pattern.compile(String.join("|", words));
+            this.messagePattern = Pattern.compile(String.join("|", words));
         }
     }
 
     public Kind kind() {
         Kind kind = Stream.of(Kind.values())
-                .filter(each -> each.words.matcher(reason).find())
+                .filter(candidate -> candidate.messagePattern.matcher(reason).find())
                 .findFirst()
                 .orElseThrow();
         return kind == Kind.OTHER && status == 503 ? Kind.UNAVAILABLE : kind;

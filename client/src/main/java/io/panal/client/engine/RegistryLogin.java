@@ -11,14 +11,14 @@ import java.util.Base64;
 
 /// Credentials from the client's configuration, where `docker login` stores them.
 public final class RegistryLogin {
-    private static final String HUB = "https://index.docker.io/v1/";
+    private static final String DOCKER_HUB_KEY = "https://index.docker.io/v1/";
 
     private RegistryLogin() {}
 
     /// The header with the credentials for an image's registry; anonymous without any.
     public static String header(Path configuration, String image) throws IOException {
         String domain = ImageNames.domain(image);
-        JsonObject login = readCredentials(configuration, domain.equals(ImageNames.DEFAULT_DOMAIN) ? HUB : domain);
+        JsonObject login = readCredentials(configuration, domain.equals(ImageNames.DEFAULT_DOMAIN) ? DOCKER_HUB_KEY : domain);
         byte[] json = Json.compact(login.map()).getBytes(StandardCharsets.UTF_8);
         return "X-Registry-Auth: " + Base64.getUrlEncoder().encodeToString(json) + "\r\n";
     }

@@ -8,19 +8,19 @@ import java.io.InputStream;
 /// The body of an answer: with a known length, in chunks, or until the connection ends.
 final class ResponseBody extends BlockInput {
     static final long CHUNKED = -1;
-    static final long TO_THE_END = -2;
+    static final long UNTIL_CLOSE = -2;
 
     private final InputStream in;
-    private final long kind;
-    private long left;
+    private final long framing;
+    private long remainingBytes;
     private boolean started;
     private boolean ended;
 
-    ResponseBody(InputStream in, long kind) {
+    ResponseBody(InputStream in, long framing) {
         this.in = in;
-        this.kind = kind;
-        this.left = Math.max(kind, 0);
-        this.ended = kind == 0;
+        this.framing = framing;
+        this.remainingBytes = Math.max(framing, 0);
+        this.ended = framing == 0;
     }
 
     @Override
@@ -28,24 +28,24 @@ final class ResponseBody extends BlockInput {
         if (length == 0) {
             return 0;
         }
-        if (kind == CHUNKED && left == 0 && !ended) {
+        if (framing == CHUNKED && remainingBytes == 0 && !ended) {
             nextChunk();
         }
         if (ended) {
             return -1;
         }
-        int most = kind == TO_THE_END ? length : (int) Math.min(length, left);
+        int most = framing == UNTIL_CLOSE ? length : (int) Math.min(length, remainingBytes);
         int count = in.read(bytes, offset, most);
         if (count < 0) {
             ended = true;
-            if (kind != TO_THE_END) {
+            if (framing != UNTIL_CLOSE) {
                 throw new EOFException("unexpected EOF");
             }
             return -1;
         }
-        if (kind != TO_THE_END) {
-            left -= count;
-            ended = kind != CHUNKED && left == 0;
+        if (framing != UNTIL_CLOSE) {
+            remainingBytes -= count;
+            ended = framing != CHUNKED && remainingBytes == 0;
         }
         return count;
     }
@@ -57,8 +57,8 @@ final class ResponseBody extends BlockInput {
         started = true;
         String size = HttpConnection.readLine(in);
         int extension = size.indexOf(';');
-        left = Long.parseLong((extension < 0 ? size : size.substring(0, extension)).strip(), 16);
-        if (left == 0) {
+        remainingBytes = Long.parseLong((extension < 0 ? size : size.substring(0, extension)).strip(), 16);
+        if (remainingBytes == 0) {
             ended = true;
             // Trailers end with an empty line.
             String trailer = HttpConnection.readLine(in);

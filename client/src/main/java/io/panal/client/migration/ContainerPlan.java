@@ -136,7 +136,7 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
     /// Returns the request without volumes, networks and other containers, for a container that never starts.
     JsonObject stagingRequest() {
         JsonObject detached = request.copy().put("NetworkingConfig", Map.of()).put("MacAddress", "");
-        detached.put("Labels", Map.of(Inventory.TEMPORARY, original.project()));
+        detached.put("Labels", Map.of(Inventory.TEMPORARY_LABEL, original.project()));
         detached.tree("HostConfig")
                 .put("Binds", List.of())
                 .put("Mounts", List.of())

@@ -31,9 +31,9 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
     static final String LABEL = ExportedStack.MOVE_LABEL;
 
     /// Unlike scaling to 0, a constraint that no node meets keeps the containers with their anonymous volumes.
-    private static final String NOWHERE = "node.id==moved-to-panal";
+    private static final String STOP_CONSTRAINT = "node.id==moved-to-panal";
 
-    private static final int ATTEMPTS = 5;
+    private static final int UPDATE_ATTEMPTS = 5;
 
     static List<DockerService> all(Inventory docker) {
         return docker.services().values().stream()
@@ -123,7 +123,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
     }
 
     boolean isStopped() {
-        return isMarked() && Placements.constraints(object.tree("Spec")).contains(NOWHERE);
+        return isMarked() && Placements.constraints(object.tree("Spec")).contains(STOP_CONSTRAINT);
     }
 
     /// The newest task with a container in each slot. Those of a global service must still be desired.
@@ -152,22 +152,22 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         if (isMarked()) {
             spec.put("EndpointSpec", readMoveLabel().at("EndpointSpec")).put("UpdateConfig", readMoveLabel().at("UpdateConfig"));
             spec.make("Labels").map().remove(LABEL);
-            Placements.remove(spec, NOWHERE::equals);
+            Placements.remove(spec, STOP_CONSTRAINT::equals);
         }
         return spec;
     }
 
     /// The specification without tasks and ports.
-    JsonObject stoppedSpec(TaskLocations whereabouts) throws IOException {
-        JsonObject spec = addMoveLabel(originalSpec(), whereabouts, "stop-first");
+    JsonObject stoppedSpec(TaskLocations locations) throws IOException {
+        JsonObject spec = addMoveLabel(originalSpec(), locations, "stop-first");
         spec.tree("EndpointSpec").map().remove("Ports");
-        Placements.add(spec, NOWHERE);
+        Placements.add(spec, STOP_CONSTRAINT);
         return spec;
     }
 
     /// Adds the label, and makes the update replace all tasks at once without ever rolling back.
-    static JsonObject addMoveLabel(JsonObject spec, TaskLocations whereabouts, String order) {
-        JsonObject mark = whereabouts
+    static JsonObject addMoveLabel(JsonObject spec, TaskLocations locations, String order) {
+        JsonObject mark = locations
                 .toJson()
                 .put("EndpointSpec", spec.at("EndpointSpec"))
                 .put("UpdateConfig", spec.at("UpdateConfig"));
@@ -190,7 +190,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
                         spec.map());
                 return new DockerService(docker.get(Operation.SERVICE_INSPECT, id()), tasks);
             } catch (RefusedException refused) {
-                if (refused.kind() != RefusedException.Kind.OUT_OF_SEQUENCE || attempt == ATTEMPTS) {
+                if (refused.kind() != RefusedException.Kind.OUT_OF_SEQUENCE || attempt == UPDATE_ATTEMPTS) {
                     throw refused;
                 }
             }

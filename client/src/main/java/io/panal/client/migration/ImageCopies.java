@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /// Brings the images of Docker's services to this manager of Panal, from which other nodes get them.
 record ImageCopies(MigrationSwarms swarms) {
-    static final String TAR = "Content-Type: application/x-tar\r\n";
+    static final String TAR_CONTENT_TYPE = "Content-Type: application/x-tar\r\n";
 
     enum Source {
         PANAL,
@@ -146,7 +146,7 @@ record ImageCopies(MigrationSwarms swarms) {
     void copyAs(String id, String image) throws IOException {
         String loaded;
         try (InputStream archive = swarms.docker().stream(RequestPath.of(Operation.IMAGE_GET, id))) {
-            loaded = await(swarms.panal().stream(RequestPath.of(Operation.IMAGE_LOAD), TAR, archive, -1));
+            loaded = await(swarms.panal().stream(RequestPath.of(Operation.IMAGE_LOAD), TAR_CONTENT_TYPE, archive, -1));
         }
         if (!image.equals(id)) {
             String name = ImageNames.withDefaultTag(alias(image));

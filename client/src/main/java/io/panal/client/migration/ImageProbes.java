@@ -68,7 +68,7 @@ final class ImageProbes {
 
     private JsonObject probeJobSpec(ServicePlan plan) {
         JsonObject job = JsonObject.empty()
-                .put("Labels", Map.of(Inventory.TEMPORARY, "true"))
+                .put("Labels", Map.of(Inventory.TEMPORARY_LABEL, "true"))
                 .put("Mode", Map.of("GlobalJob", Map.of()));
         job.make("TaskTemplate")
                 .put("RestartPolicy", Map.of("Condition", "none"))

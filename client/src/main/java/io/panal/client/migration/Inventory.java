@@ -28,11 +28,11 @@ record Inventory(
         Map<String, JsonObject> secrets,
         Map<String, JsonObject> configs) {
     /// The label of the services and containers that these commands create for a moment.
-    static final String TEMPORARY = "panal.migration.temporary";
+    static final String TEMPORARY_LABEL = "panal.migration.temporary";
 
     static Inventory read(EngineClient engine) throws IOException {
         Map<String, JsonObject> services = byName(engine.list(Operation.SERVICE_LIST), "Spec.Name");
-        services.values().removeIf(service -> service.strings("Spec.Labels").containsKey(TEMPORARY));
+        services.values().removeIf(service -> service.strings("Spec.Labels").containsKey(TEMPORARY_LABEL));
         List<JsonObject> networks =
                 engine.list(RequestPath.of(Operation.NETWORK_LIST).filter("scope", "swarm"));
         Map<String, String> names = new TreeMap<>();
@@ -120,7 +120,7 @@ record Inventory(
     /// Also removes those that a killed command has left.
     static void removeTemporary(EngineClient engine) throws IOException {
         for (JsonObject service :
-                engine.list(RequestPath.of(Operation.SERVICE_LIST).filter("label", TEMPORARY))) {
+                engine.list(RequestPath.of(Operation.SERVICE_LIST).filter("label", TEMPORARY_LABEL))) {
             engine.delete(Operation.SERVICE_REMOVE, service.text("ID"));
         }
     }

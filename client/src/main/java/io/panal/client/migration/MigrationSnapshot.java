@@ -48,10 +48,10 @@ record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
     }
 
     /// The groups by overlays and volumes.
-    List<StackGroup> stackGroups(Predicate<DockerService> counts) {
+    List<StackGroup> stackGroups(Predicate<DockerService> isIncluded) {
         return StackGroup.of(
                 services().stream()
-                        .filter(service -> !service.isJob() && counts.test(service))
+                        .filter(service -> !service.isJob() && isIncluded.test(service))
                         .toList(),
                 service -> Stream.concat(overlays(service), volumesOf(service)));
     }
@@ -69,9 +69,9 @@ record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
                 .map("volume "::concat);
     }
 
-    /// @param isBehind whether a service is in the swarm that the stacks leave
-    void requireWholeGroups(Set<String> stacks, Predicate<DockerService> isBehind, Findings findings) {
-        for (StackGroup group : stackGroups(isBehind.or(service -> stacks.contains(service.stack())))) {
+    /// @param isInSourceSwarm whether a service is in the swarm that the stacks leave
+    void requireWholeGroups(Set<String> stacks, Predicate<DockerService> isInSourceSwarm, Findings findings) {
+        for (StackGroup group : stackGroups(isInSourceSwarm.or(service -> stacks.contains(service.stack())))) {
             if (!Collections.disjoint(group.stacks(), stacks) && !stacks.containsAll(group.stacks())) {
                 findings.addObstacle(
                         "stacks " + String.join(" ", group.stacks()),

@@ -241,29 +241,29 @@ public final class MoveToDocker {
     }
 
     /// Docker does not know where a service's files are.
-    private JsonObject specWithPlacement(ReturningService next, Inventory docker) throws IOException {
-        JsonObject spec = next.service().originalSpec();
-        TaskLocations whereabouts = next.locations();
-        whereabouts.nameVolumesIn(spec);
-        whereabouts.volumes().stream()
+    private JsonObject specWithPlacement(ReturningService returning, Inventory docker) throws IOException {
+        JsonObject spec = returning.service().originalSpec();
+        TaskLocations locations = returning.locations();
+        locations.nameVolumesIn(spec);
+        locations.volumes().stream()
                 .filter(TaskLocations.NodeVolume::isAnonymous)
                 .forEach(held -> swarms.printLine("Note: %s: its files at %s are in the volume %s: add it to the compose file"
-                        .formatted(next.service().subject(), held.target(), held.name())));
-        boolean hasFiles = !whereabouts.volumes().isEmpty()
-                || next.service().mounts().stream().anyMatch(ServicePlan::isHostLocal);
-        if (!hasFiles || next.service().isGlobal()) {
+                        .formatted(returning.service().subject(), held.target(), held.name())));
+        boolean hasFiles = !locations.volumes().isEmpty()
+                || returning.service().mounts().stream().anyMatch(ServicePlan::isHostLocal);
+        if (!hasFiles || returning.service().isGlobal()) {
             return spec;
         }
-        boolean followsVolumes = whereabouts.volumeNodes().size() == 1;
-        List<String> nodes = followsVolumes ? whereabouts.volumeNodes() : whereabouts.nodes();
+        boolean followsVolumes = locations.volumeNodes().size() == 1;
+        List<String> nodes = followsVolumes ? locations.volumeNodes() : locations.nodes();
         List<String> previous = Placements.constraints(spec);
-        if (!nodes.equals(whereabouts.nodes())) {
+        if (!nodes.equals(locations.nodes())) {
             Placements.remove(spec, Placements::namesNode);
         }
         Placements.confine(spec, nodes, docker);
         if (!previous.equals(Placements.constraints(spec))) {
             swarms.printLine("Note: %s: a constraint keeps it on %s, where its files are: add that to the compose file"
-                    .formatted(next.service().subject(), String.join(" and ", nodes)));
+                    .formatted(returning.service().subject(), String.join(" and ", nodes)));
         }
         return spec;
     }

@@ -67,9 +67,9 @@ public final class MoveToPanal {
         Set<String> volumes = new TreeSet<>();
         for (DockerService service : plan.services()) {
             new ServiceChecks(survey, findings).requireUpdateComplete(service);
-            TaskLocations whereabouts = TaskLocations.of(service, survey.docker(), survey.volumes(), findings);
-            whereabouts.nodes().forEach(node -> survey.requireNode(node, findings));
-            for (TaskLocations.NodeVolume held : whereabouts.volumes()) {
+            TaskLocations locations = TaskLocations.of(service, survey.docker(), survey.volumes(), findings);
+            locations.nodes().forEach(node -> survey.requireNode(node, findings));
+            for (TaskLocations.NodeVolume held : locations.volumes()) {
                 new ServiceChecks(survey, findings).requireTaskHistory(held);
                 volumes.add("panal volume carry --node %s %s%s"
                         .formatted(
@@ -165,13 +165,13 @@ public final class MoveToPanal {
         Map<String, Long> awaited = new TreeMap<>();
         List<ParallelRequests.EngineCall<DockerService>> stops = new ArrayList<>();
         for (DockerService service : plan.services()) {
-            TaskLocations whereabouts = plan.survey().locationsOf(service);
+            TaskLocations locations = plan.survey().locationsOf(service);
             if (!service.isStopped()) {
                 swarms.printLine("Stopping %s in Docker".formatted(service.subject()));
-                stops.add(docker -> service.update(docker, service.stoppedSpec(whereabouts)));
+                stops.add(docker -> service.update(docker, service.stoppedSpec(locations)));
             }
-            if (whereabouts.wasRunning() && !request.omitted().contains(service.name())) {
-                awaited.put(service.name(), whereabouts.running());
+            if (locations.wasRunning() && !request.omitted().contains(service.name())) {
+                awaited.put(service.name(), locations.running());
             }
         }
         try (var requests = new ParallelRequests(swarms.docker(), ParallelRequests.CONNECTIONS)) {

@@ -20,15 +20,15 @@ import java.util.stream.Stream;
 
 /// Plans and makes the copies of what services refer to. It never overwrites anything in Panal.
 final class ObjectCopier {
-    private static final String VXLAN = "com.docker.network.driver.overlay.vxlanid_list";
-    private static final String DIFFERS = "Panal has one of this name that differs in its %s: remove that one";
+    private static final String VXLAN_IDS_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
+    private static final String CONFLICT_MESSAGE = "Panal has one of this name that differs in its %s: remove that one";
 
     private final MigrationSwarms swarms;
     private final Inventory panal;
     private final Findings findings;
     private final List<Step> steps = new ArrayList<>();
-    private final List<JsonObject> readable = new ArrayList<>();
-    private final Map<String, String> contents = new TreeMap<>();
+    private final List<JsonObject> readableSecrets = new ArrayList<>();
+    private final Map<String, String> secretContents = new TreeMap<>();
 
     /// @param subject such as `network proxy`
     record Step(String subject, String detail, Action action) {}
@@ -75,9 +75,9 @@ final class ObjectCopier {
         return List.copyOf(steps);
     }
 
-    private void planNode(JsonObject desired, JsonObject twin) {
-        String subject = "node " + Inventory.hostnameOf(twin);
-        JsonObject spec = twin.tree("Spec").copy();
+    private void planNode(JsonObject desired, JsonObject panalNode) {
+        String subject = "node " + Inventory.hostnameOf(panalNode);
+        JsonObject spec = panalNode.tree("Spec").copy();
         List<String> changes = new ArrayList<>();
         desired.strings("Labels").forEach((key, text) -> {
             Object present = spec.make("Labels").map().putIfAbsent(key, text);
@@ -104,21 +104,21 @@ final class ObjectCopier {
             }
         }
         if (!changes.isEmpty()) {
-            RequestPath path = RequestPath.of(Operation.NODE_UPDATE, twin.text("ID"))
-                    .with("version", twin.number("Version.Index"));
+            RequestPath path = RequestPath.of(Operation.NODE_UPDATE, panalNode.text("ID"))
+                    .with("version", panalNode.number("Version.Index"));
             steps.add(new Step(
                     subject, String.join(", ", changes), () -> swarms.panal().post(path, spec.map())));
         }
     }
 
     private void planNetwork(String subject, JsonObject network) {
-        JsonObject twin = panal.networks().get(network.text("Name"));
+        JsonObject panalNetwork = panal.networks().get(network.text("Name"));
         if (network.isTrue("Ingress")) {
             if (!comparableSettings(network).strings("Options").isEmpty()) {
                 findings.note(subject, "Panal keeps its own ingress network, without this one's options");
             }
-        } else if (twin != null) {
-            compareNetworks(subject, network, twin);
+        } else if (panalNetwork != null) {
+            compareNetworks(subject, network, panalNetwork);
         } else if (!network.text("Driver").equals("overlay")) {
             findings.addObstacle(subject, "only overlays are copied: create a network of this name in Panal");
         } else {
@@ -126,14 +126,14 @@ final class ObjectCopier {
         }
     }
 
-    private void compareNetworks(String subject, JsonObject network, JsonObject twin) {
+    private void compareNetworks(String subject, JsonObject network, JsonObject panalNetwork) {
         JsonObject desired = comparableSettings(network);
-        desired.map().entrySet().removeAll(comparableSettings(twin).map().entrySet());
+        desired.map().entrySet().removeAll(comparableSettings(panalNetwork).map().entrySet());
         if (!desired.map().isEmpty() && network.text("Driver").equals("overlay")) {
             findings.addObstacle(
-                    subject, DIFFERS.formatted(String.join(", ", desired.map().keySet())));
-        } else if (!subnets(twin).containsAll(subnets(network))) {
-            findings.note(subject, "it has %s in Docker, and %s in Panal".formatted(subnets(network), subnets(twin)));
+                    subject, CONFLICT_MESSAGE.formatted(String.join(", ", desired.map().keySet())));
+        } else if (!subnets(panalNetwork).containsAll(subnets(network))) {
+            findings.note(subject, "it has %s in Docker, and %s in Panal".formatted(subnets(network), subnets(panalNetwork)));
         }
     }
 
@@ -157,7 +157,7 @@ final class ObjectCopier {
     /// What two networks must have in common. Each swarm numbers its tunnels itself.
     private static JsonObject comparableSettings(JsonObject network) {
         Map<String, String> options = network.strings("Options");
-        options.remove(VXLAN);
+        options.remove(VXLAN_IDS_OPTION);
         JsonObject traits =
                 JsonObject.empty().put("Driver", network.text("Driver")).put("Options", options);
         List.of("Internal", "Attachable", "EnableIPv6").forEach(member -> traits.put(member, network.isTrue(member)));
@@ -171,12 +171,12 @@ final class ObjectCopier {
     }
 
     private void planConfig(String subject, JsonObject config) {
-        JsonObject twin = panal.configs().get(config.text("Spec.Name"));
-        if (twin == null) {
+        JsonObject panalConfig = panal.configs().get(config.text("Spec.Name"));
+        if (panalConfig == null) {
             steps.add(new Step(subject, "", () -> swarms.panal().post(Operation.CONFIG_CREATE, config.at("Spec"))));
         } else if (Stream.of("Spec.Data", "Spec.Templating.Name")
-                .anyMatch(path -> !twin.text(path).equals(config.text(path)))) {
-            findings.addObstacle(subject, DIFFERS.formatted("content"));
+                .anyMatch(path -> !panalConfig.text(path).equals(config.text(path)))) {
+            findings.addObstacle(subject, CONFLICT_MESSAGE.formatted("content"));
         }
     }
 
@@ -185,7 +185,7 @@ final class ObjectCopier {
         boolean isThere = panal.secrets().containsKey(name);
         Optional<String> obstacle = obstacleToReading(secret, canRead);
         if (obstacle.isEmpty()) {
-            readable.add(secret);
+            readableSecrets.add(secret);
         } else if (isThere) {
             findings.note(subject, "Panal's is taken as it is, because Docker's cannot be read");
         } else {
@@ -193,7 +193,7 @@ final class ObjectCopier {
         }
         if (obstacle.isEmpty() && !isThere) {
             steps.add(new Step(subject, "", () -> {
-                JsonObject body = secret.tree("Spec").copy().put("Data", contents.get(name));
+                JsonObject body = secret.tree("Spec").copy().put("Data", secretContents.get(name));
                 swarms.panal().post(Operation.SECRET_CREATE, body.map());
             }));
         }
@@ -230,11 +230,11 @@ final class ObjectCopier {
 
     /// Also compares the secrets that both swarms have. A failure becomes an obstacle, and the other steps go on.
     void run() throws CommandFailure, IOException {
-        contents.putAll(SecretReader.read(swarms, readable));
-        for (Map.Entry<String, String> content : contents.entrySet()) {
+        secretContents.putAll(SecretReader.read(swarms, readableSecrets));
+        for (Map.Entry<String, String> content : secretContents.entrySet()) {
             JsonObject twin = panal.secrets().get(content.getKey());
             if (twin != null && !SecretContents.isEqual(swarms.panal(), twin, content.getValue())) {
-                findings.addObstacle("secret " + content.getKey(), DIFFERS.formatted("content"));
+                findings.addObstacle("secret " + content.getKey(), CONFLICT_MESSAGE.formatted("content"));
             }
         }
         for (Step step : steps) {

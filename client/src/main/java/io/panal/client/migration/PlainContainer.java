@@ -26,7 +26,7 @@ record PlainContainer(JsonObject json) {
         for (JsonObject summary :
                 engine.list(RequestPath.of(Operation.CONTAINER_LIST).with("all", true))) {
             Map<String, String> labels = summary.strings("Labels");
-            if (!labels.containsKey("com.docker.swarm.task.id") && !labels.containsKey(Inventory.TEMPORARY)) {
+            if (!labels.containsKey("com.docker.swarm.task.id") && !labels.containsKey(Inventory.TEMPORARY_LABEL)) {
                 Inventory.find(engine, Operation.CONTAINER_INSPECT, summary.text("Id"))
                         .ifPresent(json -> containers.add(new PlainContainer(json)));
             }

@@ -91,7 +91,7 @@ record ProjectContainerRunner(MigrationSwarms swarms, EngineClient engine, Durat
                                     container.subject(),
                                     container.isRunning() ? "is not healthy" : "has exited",
                                     engineName(),
-                                    engine.isPanal() ? "-H unix://" + ServicePlan.SOCKET + " " : "",
+                                    engine.isPanal() ? "-H unix://" + ServicePlan.PANAL_SOCKET + " " : "",
                                     container.name()));
                 }
             } else if (swarms.hasPassed(healthySince, period)) {

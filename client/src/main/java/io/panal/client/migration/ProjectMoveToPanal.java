@@ -76,7 +76,7 @@ public final class ProjectMoveToPanal {
         swarms.printLine("Moved to Panal: %1$s. The way back is `panal stack move --back %1$s`.".formatted(request.stackNames()));
         swarms.printLine(
                 "From now on, run `docker compose` with DOCKER_HOST=unix://%s: without it, Docker would start a second copy."
-                        .formatted(ServicePlan.SOCKET));
+                        .formatted(ServicePlan.PANAL_SOCKET));
     }
 
     /// Does all that needs no stop.

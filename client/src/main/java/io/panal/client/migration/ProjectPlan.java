@@ -156,13 +156,13 @@ final class ProjectPlan {
 
     /// Plans a volume with the same options for one on a device or share, which has no files to carry.
     private void planDeviceVolume(String subject, JsonObject volume) throws IOException {
-        Optional<JsonObject> twin = Inventory.find(swarms.panal(), Operation.VOLUME_INSPECT_LOCAL, volume.text("Name"));
+        Optional<JsonObject> panalVolume = Inventory.find(swarms.panal(), Operation.VOLUME_INSPECT_LOCAL, volume.text("Name"));
         if (!volume.text("Driver").equals("local")) {
             findings.addObstacle(
                     subject,
                     "Panal has no volume plugin %s: change the project in Docker first"
                             .formatted(volume.text("Driver")));
-        } else if (twin.isEmpty()) {
+        } else if (panalVolume.isEmpty()) {
             Object body = Map.of(
                     "Name",
                     volume.text("Name"),
@@ -172,7 +172,7 @@ final class ProjectPlan {
                     volume.strings("Options"));
             networksAndVolumes.add(
                     new ObjectCopier.Step(subject, "", () -> swarms.panal().post(Operation.VOLUME_CREATE, body)));
-        } else if (!twin.get().strings("Options").equals(volume.strings("Options"))) {
+        } else if (!panalVolume.get().strings("Options").equals(volume.strings("Options"))) {
             findings.addObstacle(subject, "Panal has one of this name with other options: remove that one");
         }
     }
@@ -216,17 +216,17 @@ final class ProjectPlan {
         if (original.json().isTrue("HostConfig.AutoRemove")) {
             findings.addObstacle(original.subject(), "Docker would delete it when it stops: create it without --rm");
         }
-        for (PlainContainer twin : survey.panal()) {
-            boolean isOfProject = twin.project().equals(original.project());
+        for (PlainContainer panalContainer : survey.panal()) {
+            boolean isOfProject = panalContainer.project().equals(original.project());
             boolean isLeftover =
-                    !twin.isRunning() && !twin.label(ContainerPlan.ORIGIN_LABEL).isEmpty();
+                    !panalContainer.isRunning() && !panalContainer.label(ContainerPlan.ORIGIN_LABEL).isEmpty();
             if (isOfProject && survey.docker().hasLeftDocker(original.project())) {
                 continue;
             }
             if (isOfProject && isLeftover) {
-                findings.note(twin.subject(), "the move removes the stopped copy that the way back left in Panal");
-            } else if (isOfProject || twin.hasIdOrName(original.name())) {
-                findings.addObstacle(twin.subject(), "Panal has it already: remove it there");
+                findings.note(panalContainer.subject(), "the move removes the stopped copy that the way back left in Panal");
+            } else if (isOfProject || panalContainer.hasIdOrName(original.name())) {
+                findings.addObstacle(panalContainer.subject(), "Panal has it already: remove it there");
             }
         }
     }

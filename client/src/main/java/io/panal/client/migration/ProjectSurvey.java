@@ -78,7 +78,7 @@ record ProjectSurvey(
                     .findFirst()
                     .orElse(new ListedVolume("", "", name, DockerVolumes.State.CARRIED, "", List.of()));
             boolean isInPanal = Inventory.find(swarms.panal(), Operation.VOLUME_INSPECT_LOCAL, name)
-                    .filter(twin -> !twin.has("Options.device"))
+                    .filter(panalVolume -> !panalVolume.has("Options.device"))
                     .isPresent();
             boolean needsCarry = switch (volume.state()) {
                 case FILLED -> !isBack;

@@ -25,13 +25,13 @@ import java.util.TreeMap;
 final class SecretReader {
     private static final String NAME = "panal-secret-reader";
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
-    private static final String ARCHIVE = """
+    private static final String IMAGE_TAR_COMMAND = """
             tar -ch --hard-dereference /bin/cat /bin/sleep \
             $({ ldd /bin/cat; ldd /bin/sleep; } | grep -o '/[^ ]*' | sort -u)""";
 
     private final MigrationSwarms swarms;
     private final EngineClient docker;
-    private boolean isEnded;
+    private boolean isRemoved;
 
     private SecretReader(MigrationSwarms swarms) {
         this.swarms = swarms;
@@ -73,20 +73,20 @@ final class SecretReader {
     }
 
     private String importImage() throws IOException {
-        Process tar = new ProcessBuilder("sh", "-c", ARCHIVE)
+        Process tar = new ProcessBuilder("sh", "-c", IMAGE_TAR_COMMAND)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         RequestPath path =
                 RequestPath.of(Operation.IMAGE_CREATE).with("fromSrc", "-").with("repo", NAME);
         try (InputStream archive = tar.getInputStream()) {
-            ImageCopies.await(docker.stream(path, ImageCopies.TAR, archive, -1));
+            ImageCopies.await(docker.stream(path, ImageCopies.TAR_CONTENT_TYPE, archive, -1));
         }
         return docker.get(Operation.IMAGE_INSPECT, NAME).text("Id");
     }
 
     /// The task ends by itself, in case this command is killed.
     private synchronized String createService(List<JsonObject> secrets) throws IOException {
-        if (isEnded) {
+        if (isRemoved) {
             throw new IOException("interrupted");
         }
         List<?> references = secrets.stream()
@@ -95,7 +95,7 @@ final class SecretReader {
                         "SecretName", secret.text("Spec.Name"),
                         "File", Map.of("Name", secret.text("ID"), "UID", "0", "GID", "0", "Mode", 0400L)))
                 .toList();
-        JsonObject spec = JsonObject.empty().put("Name", NAME).put("Labels", Map.of(Inventory.TEMPORARY, "true"));
+        JsonObject spec = JsonObject.empty().put("Name", NAME).put("Labels", Map.of(Inventory.TEMPORARY_LABEL, "true"));
         spec.make("TaskTemplate")
                 .put("RestartPolicy", Map.of("Condition", "none"))
                 .put("LogDriver", Map.of("Name", "none"))
@@ -150,7 +150,7 @@ final class SecretReader {
 
     /// Has a connection of its own, because Ctrl-C runs it beside a request.
     private synchronized void remove() {
-        isEnded = true;
+        isRemoved = true;
         try (var engine = new EngineClient(() -> new HttpConnection(swarms.dockerAddress()), "")) {
             Inventory.removeTemporary(engine);
             Duration began = swarms.session().monotonicTime();

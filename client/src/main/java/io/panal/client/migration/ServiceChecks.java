@@ -123,29 +123,29 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
-    void requireTaskHistory(TaskLocations.NodeVolume held) {
+    void requireTaskHistory(TaskLocations.NodeVolume volume) {
         long history = survey.docker().swarm().number("Spec.Orchestration.TaskHistoryRetentionLimit");
-        if (held.isAnonymous() && (history == 0 || history == 1)) {
+        if (volume.isAnonymous() && (history == 0 || history == 1)) {
             findings.addObstacle(
-                    held.subject(),
+                    volume.subject(),
                     "Docker would delete it with its task: run `docker swarm update --task-history-limit 5`");
         }
     }
 
-    private void checkVolume(TaskLocations.NodeVolume held, Set<String> stopping) {
-        survey.requireNode(held.node(), findings);
-        requireTaskHistory(held);
-        Optional<ListedVolume> found = held.findIn(survey.volumes());
+    private void checkVolume(TaskLocations.NodeVolume volume, Set<String> stopping) {
+        survey.requireNode(volume.node(), findings);
+        requireTaskHistory(volume);
+        Optional<ListedVolume> found = volume.findIn(survey.volumes());
         if (found.isEmpty() || found.get().state() == DockerVolumes.State.CARRIED) {
             return;
         }
         if (!found.get().obstacle().isEmpty()) {
-            findings.addObstacle(held.subject(), found.get().obstacle());
+            findings.addObstacle(volume.subject(), found.get().obstacle());
         }
         found.get().users().stream()
                 .filter(user -> user.isRunning() && !stopping.contains(user.service()))
                 .forEach(user -> findings.addObstacle(
-                        held.subject(), "container %s uses it too: stop that first".formatted(user.container())));
+                        volume.subject(), "container %s uses it too: stop that first".formatted(user.container())));
     }
 
     private void checkPortConflicts(ServicePlan plan, JsonObject other) {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 ///
 /// @param spec Panal's; its references have empty ids until the secrets and configs are copied
 record ServicePlan(DockerService service, TaskLocations locations, JsonObject spec) {
-    static final String SOCKET = "/run/panal/docker.sock";
+    static final String PANAL_SOCKET = "/run/panal/docker.sock";
 
     /// Leaves out jobs, and the services that have moved.
     static List<ServicePlan> of(List<DockerService> services, MigrationSnapshot survey, Findings findings) throws IOException {
@@ -95,8 +95,8 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
             findings.note(
                     subject,
                     "it gets Panal's socket: while Docker is installed, write %s in the compose file"
-                            .formatted(SOCKET));
-            return SOCKET;
+                            .formatted(PANAL_SOCKET));
+            return PANAL_SOCKET;
         }
         if (source.matches("/var/lib/docker(/.*)?|(/var)?/run/?")) {
             findings.note(subject, "its mount of %s goes on showing Docker's files".formatted(source));
@@ -105,15 +105,15 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
     }
 
     /// A pinned volume brings its task to its node by itself; all other files need a constraint.
-    private void constrainPlacement(List<ServicePlan> all, MigrationSnapshot survey, Findings findings) {
+    private void constrainPlacement(List<ServicePlan> plans, MigrationSnapshot survey, Findings findings) {
         boolean isBound = false;
         for (JsonObject mount : containerSpec().trees("Mounts")) {
             String source = mount.text("Source");
-            if (service.isSingle() && isPerNodeVolume(source, all)) {
+            if (service.isSingle() && isPerNodeVolume(source, plans)) {
                 mount.make("VolumeOptions.Labels").put(Label.VOLUME_PIN.key(), "false");
             }
             isBound |= isHostLocal(mount)
-                    || (hasLocalVolume(source) && (!service.isSingle() || isPerNodeVolume(source, all)))
+                    || (hasLocalVolume(source) && (!service.isSingle() || isPerNodeVolume(source, plans)))
                     || source.contains(".Node.");
         }
         List<String> previous = Placements.constraints(spec);
@@ -139,14 +139,14 @@ record ServicePlan(DockerService service, TaskLocations locations, JsonObject sp
     }
 
     /// Whether the name means other files on each node, so that Panal must not pin it.
-    private static boolean isPerNodeVolume(String volume, List<ServicePlan> all) {
-        long nodes = all.stream()
+    private static boolean isPerNodeVolume(String volume, List<ServicePlan> plans) {
+        long nodes = plans.stream()
                 .flatMap(plan -> plan.locations.volumes().stream())
                 .filter(held -> held.name().equals(volume))
                 .map(TaskLocations.NodeVolume::node)
                 .distinct()
                 .count();
-        return nodes > 1 || all.stream().anyMatch(plan -> !plan.service.isSingle() && plan.hasLocalVolume(volume));
+        return nodes > 1 || plans.stream().anyMatch(plan -> !plan.service.isSingle() && plan.hasLocalVolume(volume));
     }
 
     /// The other services with one of its volumes. They have shared it in Docker, so they may in Panal.

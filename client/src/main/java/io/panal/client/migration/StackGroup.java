@@ -14,19 +14,19 @@ import java.util.stream.Stream;
 ///
 /// @param shared such as `network proxy`
 record StackGroup(Set<String> stacks, Set<String> shared) {
-    /// @param uses the networks or volumes of a service
-    static List<StackGroup> of(Collection<DockerService> services, Function<DockerService, Stream<String>> uses) {
+    /// @param resourcesOf the networks or volumes of a service
+    static List<StackGroup> of(Collection<DockerService> services, Function<DockerService, Stream<String>> resourcesOf) {
         Map<String, Set<String>> users = new TreeMap<>();
         Map<String, StackGroup> groups = new TreeMap<>();
         for (DockerService service : services) {
             groups.put(service.stack(), new StackGroup(Set.of(service.stack()), Set.of()));
-            uses.apply(service)
-                    .forEach(used ->
-                            users.computeIfAbsent(used, _ -> new TreeSet<>()).add(service.stack()));
+            resourcesOf.apply(service)
+                    .forEach(resource ->
+                            users.computeIfAbsent(resource, _ -> new TreeSet<>()).add(service.stack()));
         }
         users.values().removeIf(stacks -> stacks.size() == 1);
-        users.forEach((used, stacks) -> {
-            var joined = new StackGroup(new TreeSet<>(), new TreeSet<>(Set.of(used)));
+        users.forEach((resource, stacks) -> {
+            var joined = new StackGroup(new TreeSet<>(), new TreeSet<>(Set.of(resource)));
             for (StackGroup group : groups.values()) {
                 if (!Collections.disjoint(group.stacks(), stacks)) {
                     joined.stacks().addAll(group.stacks());

@@ -13,7 +13,7 @@ public final class SwarmImport {
     private SwarmImport() {}
 
     /// @throws CommandFailure if something cannot move, after all the rest was copied
-    public static void run(MigrationSwarms swarms, boolean isDry) throws CommandFailure, IOException {
+    public static void run(MigrationSwarms swarms, boolean isDryRun) throws CommandFailure, IOException {
         MigrationSnapshot survey = MigrationSnapshot.read(swarms);
         var findings = new Findings();
         survey.requireAllNodes(findings);
@@ -49,17 +49,17 @@ public final class SwarmImport {
         }
         printSection(swarms, "Good to know:", findings.notes());
         printSection(swarms, "Cannot move yet:", findings.obstacles());
-        if (!isDry) {
+        if (!isDryRun) {
             copies.run();
         }
         if (!findings.obstacles().isEmpty()) {
             throw CommandFailure.because(
-                    isDry
+                    isDryRun
                             ? "Nothing was changed. Not everything can move yet."
                             : Findings.formatSection(
                                     "The rest is copied. Fix this, and import again:", findings.obstacles()));
         }
-        swarms.printLine(isDry ? "Nothing was changed." : "Panal has all that the stacks need. Nothing was stopped.");
+        swarms.printLine(isDryRun ? "Nothing was changed." : "Panal has all that the stacks need. Nothing was stopped.");
     }
 
     static void printSection(MigrationSwarms swarms, String title, Collection<String> lines) {

@@ -31,8 +31,8 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
             return !target.isEmpty();
         }
 
-        NodeVolume withNode(String other) {
-            return new NodeVolume(other, name, dockerName, target);
+        NodeVolume withNode(String hostname) {
+            return new NodeVolume(hostname, name, dockerName, target);
         }
 
         /// An anonymous volume that has been in Panal has its new name in Docker too.
@@ -71,18 +71,18 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
                 .filter(found -> found.state() != DockerVolumes.State.ELSEWHERE)
                 .toList();
         List<NodeVolume> volumes = new ArrayList<>();
-        Set<String> written = docker.volumeNames();
-        Set<String> taken = new HashSet<>(written);
-        listing.volumes().forEach(found -> taken.add(found.name()));
+        Set<String> declaredNames = docker.volumeNames();
+        Set<String> takenNames = new HashSet<>(declaredNames);
+        listing.volumes().forEach(found -> takenNames.add(found.name()));
         for (ListedVolume found : local) {
             found.users().stream()
                     .filter(user -> ids.contains(user.task()))
-                    .flatMap(user -> planMountedVolume(service, found, user.target(), taken, findings).stream())
+                    .flatMap(user -> planMountedVolume(service, found, user.target(), takenNames, findings).stream())
                     .forEach(volumes::add);
         }
         Set<String> names = new TreeSet<>(SwarmVolumes.mountedVolumeNames(service.object().tree("Spec")));
         local.stream()
-                .filter(found -> !written.contains(found.name()) && service.mayMount(found.name()))
+                .filter(found -> !declaredNames.contains(found.name()) && service.mayMount(found.name()))
                 .filter(found ->
                         found.users().stream().allMatch(user -> user.service().equals(service.name())))
                 .forEach(found -> names.add(found.name()));

@@ -32,9 +32,9 @@ final class TaskWaits {
 
     /// Whether the task has a process on a node that answers, or is about to get one.
     static boolean isLive(JsonObject task, Set<String> activeNodes) {
-        boolean isComing = task.text("DesiredState").equals("running")
+        boolean isAboutToStart = task.text("DesiredState").equals("running")
                 && task.text("Status.State").matches("assigned|accepted|preparing|ready");
-        return activeNodes.contains(task.text("NodeID")) && (hasProcess(task) || isComing);
+        return activeNodes.contains(task.text("NodeID")) && (hasProcess(task) || isAboutToStart);
     }
 
     static List<JsonObject> tasksOf(EngineClient engine, Collection<String> services) throws IOException {
@@ -62,13 +62,13 @@ final class TaskWaits {
             throws CommandFailure, IOException {
         List<String> names = List.copyOf(counts.keySet());
         Duration began = swarms.session().monotonicTime();
-        Duration lacked = began;
-        Set<String> said = new HashSet<>();
-        while (!names.isEmpty() && !swarms.hasPassed(lacked, MONITOR_PERIOD)) {
+        Duration lastIncompleteAt = began;
+        Set<String> printedLines = new HashSet<>();
+        while (!names.isEmpty() && !swarms.hasPassed(lastIncompleteAt, MONITOR_PERIOD)) {
             swarms.pause();
             Map<JsonObject, ProgressState> states = fetchProgress(engine, names);
             states.forEach(
-                    (service, state) -> progressLine(service, state).filter(said::add).ifPresent(swarms::printLine));
+                    (service, state) -> progressLine(service, state).filter(printedLines::add).ifPresent(swarms::printLine));
             states.values().removeIf(ProgressState::isDone);
             states.entrySet()
                     .removeIf(state -> state.getValue().running()
@@ -76,7 +76,7 @@ final class TaskWaits {
             if (states.isEmpty()) {
                 continue;
             }
-            lacked = swarms.session().monotonicTime();
+            lastIncompleteAt = swarms.session().monotonicTime();
             if (swarms.hasPassed(began, timeout)) {
                 List<String> lines = new ArrayList<>();
                 var reasons = new MissingTaskReasons(engine, swarms.session().now());

@@ -35,7 +35,7 @@ record Workload(
         Set<String> resources =
                 describeNetworks(Inventory.attachments(spec).stream().map(swarm::networkName));
         MigrationSnapshot.volumesOf(service).forEach(resources::add);
-        volumes.forEach(held -> resources.add(describeVolume(held.dockerName(), held.node())));
+        volumes.forEach(volume -> resources.add(describeVolume(volume.dockerName(), volume.node())));
         Map<String, String> labels = container.strings("Labels");
         labels.putAll(spec.strings("Labels"));
         return new Workload(

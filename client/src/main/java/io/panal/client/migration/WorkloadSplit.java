@@ -104,7 +104,7 @@ record WorkloadSplit(
             return "name project %s too".formatted(project);
         }
         if (!neighbour.isService()) {
-            String engine = isBack ? "Docker" : "Panal (DOCKER_HOST=unix://%s)".formatted(ServicePlan.SOCKET);
+            String engine = isBack ? "Docker" : "Panal (DOCKER_HOST=unix://%s)".formatted(ServicePlan.PANAL_SOCKET);
             return "remove %s, and after the move create it in %s".formatted(neighbour.name(), engine);
         }
         return neighbour.isActive()

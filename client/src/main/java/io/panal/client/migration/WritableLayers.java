@@ -159,7 +159,7 @@ record WritableLayers(MigrationSwarms swarms) {
                         RequestPath.of(Operation.CONTAINER_COPY_TO, target).with("path", parentOf(path));
                 swarms.panal().stream(
                                 upload,
-                                ImageCopies.TAR,
+                                ImageCopies.TAR_CONTENT_TYPE,
                                 directories.contains(path) ? truncateAfterRoot(archive) : archive,
                                 -1)
                         .close();
@@ -185,9 +185,9 @@ record WritableLayers(MigrationSwarms swarms) {
     /// Removes the staging containers of these projects, also those that a killed command has left.
     void removeStaging(Set<String> projects) throws IOException {
         RequestPath path =
-                RequestPath.of(Operation.CONTAINER_LIST).with("all", true).filter("label", Inventory.TEMPORARY);
+                RequestPath.of(Operation.CONTAINER_LIST).with("all", true).filter("label", Inventory.TEMPORARY_LABEL);
         for (JsonObject container : swarms.panal().list(path)) {
-            if (projects.contains(container.strings("Labels").getOrDefault(Inventory.TEMPORARY, ""))) {
+            if (projects.contains(container.strings("Labels").getOrDefault(Inventory.TEMPORARY_LABEL, ""))) {
                 swarms.panal()
                         .delete(RequestPath.of(Operation.CONTAINER_REMOVE, container.text("Id"))
                                 .with("v", true));

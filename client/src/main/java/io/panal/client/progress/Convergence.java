@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Watches a service until its tasks match its spec and have been stable for the monitoring period.
 public final class Convergence {
-    private static final Duration MONITOR_PERIOD = Duration.ofSeconds(5);
+    private static final Duration DEFAULT_MONITOR_PERIOD = Duration.ofSeconds(5);
 
     private final ClientSession session;
     private final EngineClient engine;
@@ -24,9 +24,9 @@ public final class Convergence {
     private @Nullable Duration convergedAt;
     private boolean converged;
     private boolean rollback;
-    private Duration monitor = MONITOR_PERIOD;
-    private String lastWord = "";
-    private String waits = "";
+    private Duration monitorPeriod = DEFAULT_MONITOR_PERIOD;
+    private String rollbackMessage = "";
+    private String displayedWaitReasons = "";
 
     private Convergence(ClientSession session, ProgressDisplay display, String service) throws CommandFailure {
         this.session = session;
@@ -39,8 +39,8 @@ public final class Convergence {
     /// @throws CommandFailure if the service's update was paused
     public static void await(ClientSession session, String service, boolean quiet) throws CommandFailure, IOException {
         var display = new ProgressDisplay(session.out(), session.isTerminal(), quiet);
-        var watched = new Convergence(session, display, service);
-        ProgressPoller.pollUntil(session, watched::poll, watched::onInterrupt);
+        var convergence = new Convergence(session, display, service);
+        ProgressPoller.pollUntil(session, convergence::poll, convergence::onInterrupt);
     }
 
     private void onInterrupt() {
@@ -51,33 +51,33 @@ public final class Convergence {
     }
 
     private boolean poll() throws CommandFailure, IOException {
-        JsonObject found =
+        JsonObject serviceJson =
                 engine.get(RequestPath.of(Operation.SERVICE_INSPECT, service).with("insertDefaults", false));
-        long period = found.number("Spec.UpdateConfig.Monitor");
-        monitor = period == 0 ? monitor : Duration.ofNanos(period);
+        long period = serviceJson.number("Spec.UpdateConfig.Monitor");
+        monitorPeriod = period == 0 ? monitorPeriod : Duration.ofNanos(period);
         ServiceProgress current = progress;
         if (current == null) {
-            current = ServiceProgress.of(found, display);
+            current = ServiceProgress.of(serviceJson, display);
             progress = current;
         }
-        onUpdateStatus(found.tree("UpdateStatus"));
-        String held = String.join("; ", found.texts("Waits"));
-        if (!held.equals(waits)) {
-            waits = held;
-            display.updateLine("members", held.isEmpty() ? "nothing waits" : held);
+        onUpdateStatus(serviceJson.tree("UpdateStatus"));
+        String waitReasons = String.join("; ", serviceJson.texts("Waits"));
+        if (!waitReasons.equals(displayedWaitReasons)) {
+            displayedWaitReasons = waitReasons;
+            display.updateLine("members", waitReasons.isEmpty() ? "nothing waits" : waitReasons);
         }
         Duration since = convergedAt;
-        if (converged && since != null && session.monotonicTime().compareTo(since.plus(monitor)) >= 0) {
+        if (converged && since != null && session.monotonicTime().compareTo(since.plus(monitorPeriod)) >= 0) {
             display.updateLine("verify", "Service " + service + " converged");
-            if (!lastWord.isEmpty()) {
-                display.printMessage("rollback", lastWord);
+            if (!rollbackMessage.isEmpty()) {
+                display.printMessage("rollback", rollbackMessage);
             }
             return true;
         }
         List<JsonObject> tasks = engine.list(RequestPath.of(Operation.TASK_LIST)
-                .filters(Map.of("service", List.of(found.text("ID")), "_up-to-date", List.of("true"))));
-        converged = current.update(found, tasks, ProgressState.activeNodes(engine), rollback);
-        return converged ? onConverged(found) : onNotConverged();
+                .filters(Map.of("service", List.of(serviceJson.text("ID")), "_up-to-date", List.of("true"))));
+        converged = current.update(serviceJson, tasks, ProgressState.activeNodes(engine), rollback);
+        return converged ? onConverged(serviceJson) : onNotConverged();
     }
 
     private void onUpdateStatus(JsonObject status) throws CommandFailure {
@@ -93,15 +93,15 @@ public final class Convergence {
             }
             case "rollback_paused" -> throw CommandFailure.because("service rollback paused: " + message);
             case "rollback_completed" -> {
-                lastWord = converged ? lastWord : message;
+                rollbackMessage = converged ? rollbackMessage : message;
                 rollback = true;
             }
             default -> {}
         }
     }
 
-    private boolean onConverged(JsonObject found) {
-        if (found.has("JobStatus")) {
+    private boolean onConverged(JsonObject serviceJson) {
+        if (serviceJson.has("JobStatus")) {
             // A completed job stays completed.
             display.printMessage("", "job complete");
             return true;
@@ -112,7 +112,7 @@ public final class Convergence {
             since = now;
             convergedAt = now;
         }
-        Duration left = since.plus(monitor).minus(now);
+        Duration left = since.plus(monitorPeriod).minus(now);
         if (!left.isNegative()) {
             long seconds = (left.toNanos() + 999_999_999) / 1_000_000_000;
             display.updateLine("verify", "Waiting " + seconds + " seconds to verify that tasks are stable...");

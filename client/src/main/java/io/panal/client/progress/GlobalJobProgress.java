@@ -36,7 +36,7 @@ final class GlobalJobProgress implements ServiceProgress {
         }
         int completed = 0;
         for (Map.Entry<String, JsonObject> entry : tasksByNode(tasks).entrySet()) {
-            if (nodes.size() <= MOST_BARS) {
+            if (nodes.size() <= TASK_LINES_MAX) {
                 TaskStateRanks.showTask(display, entry.getKey(), entry.getValue(), true);
             }
             completed += TaskStateRanks.actualRank(entry.getValue()) == TaskStateRanks.COMPLETE ? 1 : 0;

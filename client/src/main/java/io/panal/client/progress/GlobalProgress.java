@@ -18,7 +18,7 @@ final class GlobalProgress implements ServiceProgress {
 
     @Override
     public boolean update(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes, boolean rollback) {
-        Map<String, JsonObject> byNode = TaskStateRanks.selectOnePerKey(tasks.stream(), task -> task.text("NodeID"), TaskStateRanks.BY_WISH);
+        Map<String, JsonObject> byNode = TaskStateRanks.selectOnePerKey(tasks.stream(), task -> task.text("NodeID"), TaskStateRanks.BY_DESIRED_STATE);
         int nodes = byNode.size();
         if (!started) {
             if (nodes == 0) {
@@ -38,7 +38,7 @@ final class GlobalProgress implements ServiceProgress {
                 continue;
             }
             running += TaskStateRanks.isRunning(entry.getValue()) ? 1 : 0;
-            if (!done && nodes <= MOST_BARS) {
+            if (!done && nodes <= TASK_LINES_MAX) {
                 TaskStateRanks.showTask(display, Text.shortId(entry.getKey()), entry.getValue(), false);
             }
         }

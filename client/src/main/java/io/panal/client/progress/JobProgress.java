@@ -10,15 +10,15 @@ import java.util.stream.Stream;
 final class JobProgress implements ServiceProgress {
     private final ProgressDisplay display;
     private final long iteration;
-    private final long concurrent;
-    private final long total;
+    private final long maxConcurrent;
+    private final long totalCompletions;
     private boolean started;
 
     JobProgress(ProgressDisplay display, JsonObject service) {
         this.display = display;
         this.iteration = service.number("JobStatus.JobIteration.Index");
-        this.concurrent = service.number("Spec.Mode.ReplicatedJob.MaxConcurrent");
-        this.total = service.number("Spec.Mode.ReplicatedJob.TotalCompletions");
+        this.maxConcurrent = service.number("Spec.Mode.ReplicatedJob.MaxConcurrent");
+        this.totalCompletions = service.number("Spec.Mode.ReplicatedJob.TotalCompletions");
     }
 
     @Override
@@ -26,22 +26,22 @@ final class JobProgress implements ServiceProgress {
         if (!started) {
             started = true;
             showOverallProgress(0, 0);
-            for (long i = 1; i <= total && total <= MOST_BARS; i++) {
-                display.updateLine(i + "/" + total, " ");
+            for (long i = 1; i <= totalCompletions && totalCompletions <= TASK_LINES_MAX; i++) {
+                display.updateLine(i + "/" + totalCompletions, " ");
             }
         }
         int active = 0;
         int completed = 0;
         for (Map.Entry<Long, JsonObject> entry : tasksBySlot(tasks).entrySet()) {
             JsonObject task = entry.getValue();
-            if (total <= MOST_BARS) {
-                TaskStateRanks.showTask(display, entry.getKey() + 1 + "/" + total, task, true);
+            if (totalCompletions <= TASK_LINES_MAX) {
+                TaskStateRanks.showTask(display, entry.getKey() + 1 + "/" + totalCompletions, task, true);
             }
             active += TaskStateRanks.actualRank(task) < TaskStateRanks.COMPLETE ? 1 : 0;
             completed += TaskStateRanks.actualRank(task) == TaskStateRanks.COMPLETE ? 1 : 0;
         }
         showOverallProgress(active, completed);
-        return completed == total;
+        return completed == totalCompletions;
     }
 
     private Map<Long, JsonObject> tasksBySlot(List<JsonObject> tasks) {
@@ -51,10 +51,10 @@ final class JobProgress implements ServiceProgress {
     }
 
     private void showOverallProgress(int active, int completed) {
-        String done = padLeft(completed, Long.toString(total).length());
-        display.updateBar("job progress", done + " out of " + total + " complete", completed, total);
-        int digits = Long.toString(concurrent).length();
-        long desired = Math.min(total - completed, concurrent);
+        String done = padLeft(completed, Long.toString(totalCompletions).length());
+        display.updateBar("job progress", done + " out of " + totalCompletions + " complete", completed, totalCompletions);
+        int digits = Long.toString(maxConcurrent).length();
+        long desired = Math.min(totalCompletions - completed, maxConcurrent);
         display.updateLine("active tasks", padLeft(active, digits) + " out of " + padLeft(desired, digits) + " tasks");
     }
 

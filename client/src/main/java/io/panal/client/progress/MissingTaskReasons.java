@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /// Explains why tasks of a service do not run.
 public final class MissingTaskReasons {
-    private static final int LONGEST = 5;
+    private static final int LISTED_TASKS_MAX = 5;
 
     private final EngineClient engine;
     private final Instant now;
@@ -31,29 +31,29 @@ public final class MissingTaskReasons {
     /// Returns a line for each missing task. If no node accepts a task, a line for each node follows.
     ///
     /// @return empty if all tasks run and no update is in progress
-    public List<String> explain(JsonObject service, ProgressState standing) throws IOException {
+    public List<String> explain(JsonObject service, ProgressState progress) throws IOException {
         List<String> lines = new ArrayList<>();
         String name = service.text("Spec.Name");
-        if (!standing.failure().isEmpty()) {
-            lines.add(name + ": " + standing.failure());
+        if (!progress.failure().isEmpty()) {
+            lines.add(name + ": " + progress.failure());
         }
         boolean isUpdating = service.text("UpdateStatus.State").equals("updating");
         service.texts("Waits").forEach(wait -> lines.add(name + ": " + wait));
         if (isUpdating && !service.has("Waits")) {
             lines.add(name + ": " + service.text("UpdateStatus.Message"));
         }
-        boolean homeless = !isUpdating
-                && standing.lacking().isEmpty()
-                && (standing.running() < standing.desired() || standing.hasNoEligibleNode(service));
-        for (List<JsonObject> place : standing.lacking()
-                .subList(0, Math.min(LONGEST, standing.lacking().size()))) {
-            lines.add(name + taskNameSuffix(place.getFirst()) + ": " + describeSlot(place));
-            homeless |= isUnschedulable(place.getFirst());
+        boolean isUnschedulable = !isUpdating
+                && progress.lacking().isEmpty()
+                && (progress.running() < progress.desired() || progress.hasNoEligibleNode(service));
+        for (List<JsonObject> slotTasks : progress.lacking()
+                .subList(0, Math.min(LISTED_TASKS_MAX, progress.lacking().size()))) {
+            lines.add(name + taskNameSuffix(slotTasks.getFirst()) + ": " + describeSlot(slotTasks));
+            isUnschedulable |= isUnschedulable(slotTasks.getFirst());
         }
-        if (standing.lacking().size() > LONGEST) {
-            lines.add(name + ": and " + (standing.lacking().size() - LONGEST) + " more tasks");
+        if (progress.lacking().size() > LISTED_TASKS_MAX) {
+            lines.add(name + ": and " + (progress.lacking().size() - LISTED_TASKS_MAX) + " more tasks");
         }
-        if (homeless) {
+        if (isUnschedulable) {
             lines.addAll(fetchNodeReasons(service));
         }
         return lines;
@@ -89,15 +89,15 @@ public final class MissingTaskReasons {
     }
 
     /// The state of the newest task, or the error of the one before it.
-    private String describeSlot(List<JsonObject> place) {
-        JsonObject task = place.getFirst();
+    private String describeSlot(List<JsonObject> slotTasks) {
+        JsonObject task = slotTasks.getFirst();
         String state = task.text("Status.State");
         String error = task.text("Status.Err");
         String since = Text.formatAge(task.text("Status.Timestamp"), now).toLowerCase(Locale.ROOT);
         if (!error.isEmpty()) {
             return "%s, %s (%s)".formatted(state, error.replace('\n', ' '), since);
         }
-        List<JsonObject> failed = place.stream().filter(MissingTaskReasons::hasFailed).toList();
+        List<JsonObject> failed = slotTasks.stream().filter(MissingTaskReasons::hasFailed).toList();
         if (!failed.isEmpty()) {
             JsonObject last = failed.getFirst();
             return "%s; the task before %s: %s (%s)%s"

@@ -10,13 +10,13 @@ import java.util.Map;
 ///
 /// Uses the control sequences of docker's `jsonmessage`.
 public final class ProgressDisplay {
-    private static final int BAR = 50;
-    private static final int LEAST_WIDTH_FOR_A_BAR = 110;
+    private static final int BAR_WIDTH = 50;
+    private static final int NARROW_TERMINAL_WIDTH = 110;
 
     private final PrintStream out;
     private final boolean terminal;
     private final boolean quiet;
-    private final Map<String, Integer> lines = new LinkedHashMap<>();
+    private final Map<String, Integer> rowsByName = new LinkedHashMap<>();
     private int width;
 
     public ProgressDisplay(PrintStream out, boolean terminal, boolean quiet) {
@@ -42,11 +42,11 @@ public final class ProgressDisplay {
     }
 
     private String formatBar(long current, long total) {
-        if (width() <= LEAST_WIDTH_FOR_A_BAR) {
+        if (width() <= NARROW_TERMINAL_WIDTH) {
             return "";
         }
-        int filled = Math.min(BAR, (int) ((double) current / total * 100) / 2);
-        return "[" + "=".repeat(filled) + ">" + " ".repeat(BAR - filled) + "]";
+        int filled = Math.min(BAR_WIDTH, (int) ((double) current / total * 100) / 2);
+        return "[" + "=".repeat(filled) + ">" + " ".repeat(BAR_WIDTH - filled) + "]";
     }
 
     private int width() {
@@ -56,33 +56,33 @@ public final class ProgressDisplay {
         return width;
     }
 
-    private synchronized void renderLine(String name, String text, String box) {
+    private synchronized void renderLine(String name, String text, String bar) {
         if (quiet) {
             return;
         }
         if (!terminal) {
             // Bars are useful only where lines can change.
-            if (box.isEmpty()) {
+            if (bar.isEmpty()) {
                 out.print(name + ": " + text + "\n");
                 out.flush();
             }
             return;
         }
-        Integer known = lines.get(name);
-        int line = known == null ? lines.size() : known;
+        Integer known = rowsByName.get(name);
+        int line = known == null ? rowsByName.size() : known;
         var control = new StringBuilder();
         if (known == null) {
-            lines.put(name, line);
+            rowsByName.put(name, line);
             control.append('\n');
         }
-        int up = lines.size() - line;
+        int up = rowsByName.size() - line;
         control.append("\u001b[").append(up).append('A');
         control.append("\u001b[2K\r")
                 .append(name)
                 .append(": ")
                 .append(text)
                 .append(' ')
-                .append(box)
+                .append(bar)
                 .append('\r');
         control.append("\u001b[").append(up).append('B');
         out.print(control);
@@ -94,7 +94,7 @@ public final class ProgressDisplay {
         if (quiet) {
             return;
         }
-        lines.clear();
+        rowsByName.clear();
         out.print((name.isEmpty() ? "" : name + ": ") + text + "\n");
         out.flush();
     }

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Checks repeatedly whether something is finished. An interrupt ends only the checks.
 public final class ProgressPoller {
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private ProgressPoller() {}
 
@@ -21,26 +21,26 @@ public final class ProgressPoller {
 
     /// If the user interrupts, the process exits with 0, as docker does, because the operation continues.
     ///
-    /// @param interrupted prints a message if the user interrupts
-    public static void pollUntil(ClientSession session, CompletionCheck look, Runnable interrupted)
+    /// @param onInterrupt prints a message if the user interrupts
+    public static void pollUntil(ClientSession session, CompletionCheck check, Runnable onInterrupt)
             throws CommandFailure, IOException {
-        pollUntil(session, look, 0, interrupted);
+        pollUntil(session, check, 0, onInterrupt);
     }
 
     /// @param exitCode the exit code if the user interrupts
-    /// @param interrupted prints a message in that case
-    public static void pollUntil(ClientSession session, CompletionCheck look, int exitCode, Runnable interrupted)
+    /// @param onInterrupt prints a message in that case
+    public static void pollUntil(ClientSession session, CompletionCheck check, int exitCode, Runnable onInterrupt)
             throws CommandFailure, IOException {
         var watching = new AtomicBoolean(true);
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> {
             if (watching.get()) {
-                interrupted.run();
+                onInterrupt.run();
                 Runtime.getRuntime().halt(exitCode);
             }
         }));
         try {
-            while (!look.isDone()) {
-                session.pause(PAUSE);
+            while (!check.isDone()) {
+                session.pause(POLL_INTERVAL);
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

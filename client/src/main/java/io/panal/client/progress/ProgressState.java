@@ -22,7 +22,7 @@ import java.util.TreeMap;
 /// @param failure why the remaining tasks will never run; empty if they still may
 public record ProgressState(long running, long desired, List<List<JsonObject>> lacking, String failure) {
 
-    private static final String RUNS_ONCE =
+    private static final String RESTART_LOOP_MESSAGE =
             "its command ends with status 0, and the swarm starts it again and again: to"
                     + " run it once, write `restart: on-failure` in the compose file, or use `--restart-condition on-failure`";
 
@@ -63,7 +63,7 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
                 running++;
             } else if (isDesired(place)) {
                 lacking.add(place);
-                failure = keepsCompleting(service, place) ? RUNS_ONCE : failure;
+                failure = keepsCompleting(service, place) ? RESTART_LOOP_MESSAGE : failure;
             } else if (hasFailed(place)) {
                 lacking.add(place);
                 if (failure.isEmpty() && !awaitsUpdate(service, place.getFirst())) {
@@ -172,8 +172,8 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
 
     /// Whether the service looks like one that is meant to run once, as it would under compose. Some programs end
     /// once after their setup, and a service with a condition or delay of its own repeats on purpose.
-    private static boolean keepsCompleting(JsonObject service, List<JsonObject> place) {
-        List<JsonObject> ended = place.stream()
+    private static boolean keepsCompleting(JsonObject service, List<JsonObject> slotTasks) {
+        List<JsonObject> ended = slotTasks.stream()
                 .filter(task -> TaskStateRanks.actualRank(task) > TaskStateRanks.RUNNING)
                 .limit(2)
                 .toList();
@@ -183,18 +183,18 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
     }
 
     /// Whether one of the tasks should run.
-    private static boolean isDesired(List<JsonObject> place) {
-        return place.stream().anyMatch(task -> TaskStateRanks.desiredRank(task) <= TaskStateRanks.RUNNING);
+    private static boolean isDesired(List<JsonObject> slotTasks) {
+        return slotTasks.stream().anyMatch(task -> TaskStateRanks.desiredRank(task) <= TaskStateRanks.RUNNING);
     }
 
     /// Whether the last task completed and will not be replaced.
-    private static boolean isFinished(List<JsonObject> place) {
-        return !isDesired(place) && TaskStateRanks.actualRank(place.getFirst()) == TaskStateRanks.COMPLETE;
+    private static boolean isFinished(List<JsonObject> slotTasks) {
+        return !isDesired(slotTasks) && TaskStateRanks.actualRank(slotTasks.getFirst()) == TaskStateRanks.COMPLETE;
     }
 
-    private static boolean hasFailed(List<JsonObject> place) {
-        return !isDesired(place)
-                && (place.getFirst().text("Status.State").equals("failed")
-                        || place.getFirst().text("Status.State").equals("rejected"));
+    private static boolean hasFailed(List<JsonObject> slotTasks) {
+        return !isDesired(slotTasks)
+                && (slotTasks.getFirst().text("Status.State").equals("failed")
+                        || slotTasks.getFirst().text("Status.State").equals("rejected"));
     }
 }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /// A line for each slot. Slots are numbered without gaps, in the order in which they appeared.
 final class ReplicatedProgress implements ServiceProgress {
     private final ProgressDisplay display;
-    private final Map<Long, Integer> lines = new HashMap<>();
+    private final Map<Long, Integer> lineNumbersBySlot = new HashMap<>();
     private boolean started;
     private boolean done;
 
@@ -24,7 +24,7 @@ final class ReplicatedProgress implements ServiceProgress {
         if (!started) {
             started = true;
             TaskStateRanks.showOverallProgress(display, 0, replicas, rollback);
-            for (long i = 1; i <= replicas && replicas <= MOST_BARS; i++) {
+            for (long i = 1; i <= replicas && replicas <= TASK_LINES_MAX; i++) {
                 display.updateLine(i + "/" + replicas, " ");
             }
         }
@@ -34,11 +34,11 @@ final class ReplicatedProgress implements ServiceProgress {
         }
         int running = 0;
         for (Map.Entry<Long, JsonObject> entry : bySlot.entrySet()) {
-            Integer known = lines.get(entry.getKey());
-            int line = known == null ? lines.size() + 1 : known;
-            lines.put(entry.getKey(), line);
+            Integer known = lineNumbersBySlot.get(entry.getKey());
+            int line = known == null ? lineNumbersBySlot.size() + 1 : known;
+            lineNumbersBySlot.put(entry.getKey(), line);
             running += TaskStateRanks.isRunning(entry.getValue()) ? 1 : 0;
-            if (!done && replicas <= MOST_BARS && line <= replicas) {
+            if (!done && replicas <= TASK_LINES_MAX && line <= replicas) {
                 TaskStateRanks.showTask(display, line + "/" + replicas, entry.getValue(), false);
             }
         }
@@ -52,6 +52,6 @@ final class ReplicatedProgress implements ServiceProgress {
     private static Map<Long, JsonObject> tasksBySlot(List<JsonObject> tasks, Set<String> activeNodes) {
         Stream<JsonObject> reachable = tasks.stream()
                 .filter(task -> task.text("NodeID").isEmpty() || activeNodes.contains(task.text("NodeID")));
-        return TaskStateRanks.selectOnePerKey(reachable, task -> task.number("Slot"), TaskStateRanks.BY_WISH);
+        return TaskStateRanks.selectOnePerKey(reachable, task -> task.number("Slot"), TaskStateRanks.BY_DESIRED_STATE);
     }
 }

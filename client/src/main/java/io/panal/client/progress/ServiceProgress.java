@@ -8,7 +8,7 @@ import java.util.Set;
 /// The progress of a service with a certain mode.
 sealed interface ServiceProgress permits ReplicatedProgress, GlobalProgress, JobProgress, GlobalJobProgress {
     /// The maximum number of tasks with their own line.
-    int MOST_BARS = 20;
+    int TASK_LINES_MAX = 20;
 
     /// Shows the tasks' progress.
     ///

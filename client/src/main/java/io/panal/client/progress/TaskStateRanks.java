@@ -18,11 +18,11 @@ final class TaskStateRanks {
     /// Prefers the task with the lower state.
     static final Comparator<JsonObject> BY_STATE = Comparator.comparingInt(TaskStateRanks::actualRank);
     /// Prefers the task with the lower desired state, then the one with the lower state.
-    static final Comparator<JsonObject> BY_WISH =
+    static final Comparator<JsonObject> BY_DESIRED_STATE =
             Comparator.comparingInt(TaskStateRanks::desiredRank).thenComparing(BY_STATE);
 
-    private static final int LONGEST = 9;
-    private static final int LONGEST_ERROR = 75;
+    private static final int STATE_COLUMN_WIDTH = 9;
+    private static final int ERROR_LENGTH_MAX = 75;
 
     private TaskStateRanks() {}
 
@@ -63,15 +63,15 @@ final class TaskStateRanks {
     }
 
     /// Shows a task on its line: its error, or its state with a bar.
-    static void showTask(ProgressDisplay display, String name, JsonObject task, boolean endedToo) {
+    static void showTask(ProgressDisplay display, String name, JsonObject task, boolean includesEnded) {
         String error = task.text("Status.Err");
         if (!error.isEmpty()) {
-            display.updateLine(name, Text.truncate(error.replace('\n', ' '), LONGEST_ERROR));
+            display.updateLine(name, Text.truncate(error.replace('\n', ' '), ERROR_LENGTH_MAX));
             return;
         }
-        if (endedToo || (desiredRank(task) <= RUNNING && actualRank(task) <= RUNNING)) {
+        if (includesEnded || (desiredRank(task) <= RUNNING && actualRank(task) <= RUNNING)) {
             String state = task.text("Status.State");
-            display.updateBar(name, state + " ".repeat(Math.max(0, LONGEST - state.length())), actualRank(task), RUNNING);
+            display.updateBar(name, state + " ".repeat(Math.max(0, STATE_COLUMN_WIDTH - state.length())), actualRank(task), RUNNING);
         }
     }
 
@@ -82,10 +82,10 @@ final class TaskStateRanks {
 
     /// One task for each place, ordered by the places.
     ///
-    /// @param first the order in which the tasks of one place are preferred
+    /// @param preference the order in which the tasks of one place are preferred
     static <P extends Comparable<P>> Map<P, JsonObject> selectOnePerKey(
-            Stream<JsonObject> tasks, Function<JsonObject, P> place, Comparator<JsonObject> first) {
+            Stream<JsonObject> tasks, Function<JsonObject, P> keyOf, Comparator<JsonObject> preference) {
         return tasks.filter(TaskStateRanks::hasKnownStates)
-                .collect(Collectors.toMap(place, task -> task, BinaryOperator.minBy(first), TreeMap::new));
+                .collect(Collectors.toMap(keyOf, task -> task, BinaryOperator.minBy(preference), TreeMap::new));
     }
 }

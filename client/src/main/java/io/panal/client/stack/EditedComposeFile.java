@@ -29,17 +29,17 @@ import java.util.stream.Collectors;
 ///
 /// @param variables the variables in the format of `.env`
 public record EditedComposeFile(String stack, String text, String variables) {
-    private static final String DIRECTORY = "/(page)";
-    private static final String FILE = DIRECTORY + "/compose.yaml";
-    private static final String VARIABLES = DIRECTORY + "/.env";
+    private static final String VIRTUAL_DIRECTORY = "/(page)";
+    private static final String COMPOSE_PATH = VIRTUAL_DIRECTORY + "/compose.yaml";
+    private static final String DOT_ENV_PATH = VIRTUAL_DIRECTORY + "/.env";
     private static final String PROJECT_NAME = "COMPOSE_PROJECT_NAME";
-    private static final String NO_FILES = "the page has no other files: write variables under `environment`, a"
+    private static final String NO_FILES_MESSAGE = "the page has no other files: write variables under `environment`, a"
             + " config as `content` and a secret as `environment: VARIABLE`, or use `panal stack deploy`";
     private static final String READS_AS_COMPOSE = "; the page reads it as compose does: to get Docker's result,"
             + " edit the key, or use `panal stack deploy --read-as docker`";
 
     /// The server shares its memory among all users. This is enough for a range of 5,000 ports.
-    private static final long LARGEST = 4_000_000;
+    private static final long EXPANDED_SIZE_MAX = 4_000_000;
 
     /// An error or warning.
     ///
@@ -85,8 +85,8 @@ public record EditedComposeFile(String stack, String text, String variables) {
     }
 
     private ReadResult readProject(Set<DockerRule> rules) {
-        var request = new Request(DIRECTORY, List.of(FILE), List.of(), List.of(), Optional.of(stack), new TreeMap<>());
-        return Projects.read(request.withRules(rules), this::readVirtualFile, LARGEST);
+        var request = new Request(VIRTUAL_DIRECTORY, List.of(COMPOSE_PATH), List.of(), List.of(), Optional.of(stack), new TreeMap<>());
+        return Projects.read(request.withRules(rules), this::readVirtualFile, EXPANDED_SIZE_MAX);
     }
 
     private PlanResult planLocked(RunningStack running) {
@@ -118,10 +118,10 @@ public record EditedComposeFile(String stack, String text, String variables) {
     }
 
     private FileSource.Result readVirtualFile(String path, int atMostBytes) {
-        if (!path.equals(FILE) && !path.equals(VARIABLES)) {
-            return new FileSource.Result.Unreadable(NO_FILES);
+        if (!path.equals(COMPOSE_PATH) && !path.equals(DOT_ENV_PATH)) {
+            return new FileSource.Result.Unreadable(NO_FILES_MESSAGE);
         }
-        byte[] bytes = (path.equals(FILE) ? text : variables).getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = (path.equals(COMPOSE_PATH) ? text : variables).getBytes(StandardCharsets.UTF_8);
         return bytes.length > atMostBytes
                 ? new FileSource.Result.TooLong(bytes.length)
                 : new FileSource.Result.Content(bytes);
@@ -161,9 +161,9 @@ public record EditedComposeFile(String stack, String text, String variables) {
         for (String secret : secrets) {
             String content = read.environment().getOrDefault(secret, "");
             read.environment().entrySet().stream()
-                    .filter(each ->
-                            !secrets.contains(each.getKey()) && !each.getKey().equals(PROJECT_NAME))
-                    .filter(each -> !content.isEmpty() && each.getValue().contains(content))
+                    .filter(variable ->
+                            !secrets.contains(variable.getKey()) && !variable.getKey().equals(PROJECT_NAME))
+                    .filter(variable -> !content.isEmpty() && variable.getValue().contains(content))
                     .findFirst()
                     .ifPresent(copy -> warnings.add(new Problem(
                             read.project().mappingAt("secrets").place(),
@@ -182,7 +182,7 @@ public record EditedComposeFile(String stack, String text, String variables) {
         return !hasSecret
                 ? variables
                 : kept.entrySet().stream()
-                        .map(each -> each.getKey() + "=" + quoteIfNeeded(each.getValue()) + "\n")
+                        .map(variable -> variable.getKey() + "=" + quoteIfNeeded(variable.getValue()) + "\n")
                         .collect(Collectors.joining());
     }
 
@@ -199,11 +199,11 @@ public record EditedComposeFile(String stack, String text, String variables) {
     }
 
     private static Note toNote(Problem problem) {
-        boolean isInFile = problem.place().file().equals(FILE);
+        boolean isInFile = problem.place().file().equals(COMPOSE_PATH);
         String text = isInFile
                 ? (problem.path().isEmpty() ? "" : problem.path() + ": ") + problem.message()
                 : problem.toString();
-        return new Note(isInFile ? problem.place().line() : 0, text.replace(DIRECTORY + "/", ""));
+        return new Note(isInFile ? problem.place().line() : 0, text.replace(VIRTUAL_DIRECTORY + "/", ""));
     }
 
     /// Says that all paths exist, so that a refusal names the true reason.

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 
 /// `stack diff`, `deploy` and `rm` for the dashboard. They print to the session as the commands do.
 public record StackEditing(ClientSession session) {
-    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration ROLLOUT_TIMEOUT = Duration.ofMinutes(10);
 
     /// A stack's file, to be edited.
     ///
@@ -116,7 +116,7 @@ public record StackEditing(ClientSession session) {
     ///
     /// @throws CommandFailure with the reason of each task that does not
     public void await(AcceptedChange accepted, Set<String> changed) throws CommandFailure, IOException, InterruptedException {
-        Rollout.follow(session, accepted.plan().name(), changed, TIMEOUT);
+        Rollout.follow(session, accepted.plan().name(), changed, ROLLOUT_TIMEOUT);
     }
 
     public void remove(String stack) throws CommandFailure, IOException {

@@ -20,8 +20,8 @@ import java.util.TreeSet;
 
 /// Removes stacks: services first, since they hold the rest.
 public final class StackRemoval {
-    private static final List<String> ASKED = List.of("service", "network", "secret", "config");
-    private static final List<String> REMOVED = List.of("service", "secret", "config", "network");
+    private static final List<String> KINDS_IN_LIST_ORDER = List.of("service", "network", "secret", "config");
+    private static final List<String> KINDS_IN_REMOVAL_ORDER = List.of("service", "secret", "config", "network");
 
     private StackRemoval() {}
 
@@ -33,7 +33,7 @@ public final class StackRemoval {
         for (String stack : stacks) {
             Map<String, List<JsonObject>> found = new HashMap<>();
             boolean any = false;
-            for (String kind : ASKED) {
+            for (String kind : KINDS_IN_LIST_ORDER) {
                 List<JsonObject> objects =
                         session.engine().list(StackPaths.listInStack(Verb.LIST.of(kind), stack, Map.of()));
                 objects.sort((one, other) -> Text.NATURAL.compare(name(one), name(other)));
@@ -46,7 +46,7 @@ public final class StackRemoval {
             }
             List<String> kept = describeRemainingVolumes(session.engine(), stack, found.getOrDefault("service", List.of()));
             boolean complete = true;
-            for (String kind : REMOVED) {
+            for (String kind : KINDS_IN_REMOVAL_ORDER) {
                 for (JsonObject object : found.getOrDefault(kind, List.of())) {
                     complete &= removeObject(session, kind, object);
                 }

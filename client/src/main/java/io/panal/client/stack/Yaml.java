@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
 /// Writes a project as YAML that versions 1.1 and 1.2 read alike.
 public final class Yaml {
     /// Texts that need no quotes.
-    private static final Pattern PLAIN = Pattern.compile("[A-Za-z/][A-Za-z0-9_./@+=-]*(?::[A-Za-z0-9_./@+=-]+)*");
+    private static final Pattern UNQUOTED_STRING = Pattern.compile("[A-Za-z/][A-Za-z0-9_./@+=-]*(?::[A-Za-z0-9_./@+=-]+)*");
 
     /// Unquoted values that are safe to write as they were; variables may contain anything.
-    private static final Pattern TYPED = Pattern.compile("[A-Za-z0-9./][A-Za-z0-9._/+-]*|[+-][0-9.]+");
+    private static final Pattern SAFE_PLAIN_SCALAR = Pattern.compile("[A-Za-z0-9./][A-Za-z0-9._/+-]*|[+-][0-9.]+");
 
     /// Texts that YAML reads as a number, boolean or null.
-    private static final Pattern WORD =
+    private static final Pattern NON_STRING_SCALAR =
             Pattern.compile("(?i)y|n|yes|no|on|off|true|false|null|\\.nan|[.+-]*inf|[0-9.+-].*");
 
     private static final Place NOWHERE = new Place("", 1, 1);
 
     /// A required variable, so that nobody deploys the placeholder as a password.
-    private static final String HIDDEN = "${HIDDEN_BY_PANAL?encrypted with sops}";
+    private static final String HIDDEN_PLACEHOLDER = "${HIDDEN_BY_PANAL?encrypted with sops}";
 
     private final StringBuilder out = new StringBuilder();
     private final Predicate<String> isHidden;
@@ -96,7 +96,7 @@ public final class Yaml {
             }
             case Scalar scalar ->
                 out.append(' ')
-                        .append(isHidden.test(scalar.text()) ? HIDDEN : formatScalar(scalar))
+                        .append(isHidden.test(scalar.text()) ? HIDDEN_PLACEHOLDER : formatScalar(scalar))
                         .append('\n');
         }
     }
@@ -118,12 +118,12 @@ public final class Yaml {
         String text = scalar.text().replace("$", "$$");
         return switch (scalar.form()) {
             case NULL -> "null";
-            case PLAIN -> TYPED.matcher(text).matches() ? text : Json.plain(text);
+            case PLAIN -> SAFE_PLAIN_SCALAR.matcher(text).matches() ? text : Json.plain(text);
             case QUOTED -> quoteIfNeeded(text);
         };
     }
 
     private static String quoteIfNeeded(String text) {
-        return PLAIN.matcher(text).matches() && !WORD.matcher(text).matches() ? text : Json.plain(text);
+        return UNQUOTED_STRING.matcher(text).matches() && !NON_STRING_SCALAR.matcher(text).matches() ? text : Json.plain(text);
     }
 }

@@ -10,7 +10,7 @@ import java.util.Comparator;
 
 /// Small conversions for all lists.
 public final class Text {
-    private static final int SHORT_ID = 12;
+    private static final int SHORT_ID_LENGTH = 12;
 
     private Text() {}
 
@@ -26,7 +26,7 @@ public final class Text {
     /// The first 12 characters, docker's short form of ids.
     public static String shortId(String id) {
         String bare = id.startsWith("sha256:") ? id.substring(7) : id;
-        return bare.length() > SHORT_ID ? bare.substring(0, SHORT_ID) : bare;
+        return bare.length() > SHORT_ID_LENGTH ? bare.substring(0, SHORT_ID_LENGTH) : bare;
     }
 
     /// With a capital letter: `running` becomes `Running`.
@@ -35,9 +35,9 @@ public final class Text {
     }
 
     /// At most this number of characters, the last one an ellipsis if the text was longer.
-    public static String truncate(String text, int most) {
+    public static String truncate(String text, int maxLength) {
         int length = text.codePointCount(0, text.length());
-        return length <= most ? text : text.substring(0, text.offsetByCodePoints(0, most - 1)) + "…";
+        return length <= maxLength ? text : text.substring(0, text.offsetByCodePoints(0, maxLength - 1)) + "…";
     }
 
     /// The age of an API timestamp: `5 seconds ago`; empty if it is invalid.

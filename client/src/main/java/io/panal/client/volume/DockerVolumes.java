@@ -12,7 +12,7 @@ import java.util.Locale;
 
 /// Lists Docker's volumes, and has Panal's daemons hand them over.
 public final class DockerVolumes {
-    private static final int CONNECTIONS = 8;
+    private static final int PARALLEL_CARRIES_MAX = 8;
 
     private DockerVolumes() {}
 
@@ -78,9 +78,9 @@ public final class DockerVolumes {
                 collectWithHostnames(nodes, "Guests"));
     }
 
-    private static List<JsonObject> collectWithHostnames(List<JsonObject> nodes, String member) {
+    private static List<JsonObject> collectWithHostnames(List<JsonObject> nodes, String field) {
         return nodes.stream()
-                .flatMap(node -> node.trees(member).stream().map(entry -> entry.put("Hostname", node.text("Hostname"))))
+                .flatMap(node -> node.trees(field).stream().map(entry -> entry.put("Hostname", node.text("Hostname"))))
                 .toList();
     }
 
@@ -105,7 +105,7 @@ public final class DockerVolumes {
     ///
     /// @return in the given order
     public static List<Outcome> carry(EngineClient engine, List<Carry> carries) throws IOException {
-        try (var requests = new ParallelRequests(engine, CONNECTIONS)) {
+        try (var requests = new ParallelRequests(engine, PARALLEL_CARRIES_MAX)) {
             return requests.runAll(carries.stream()
                     .<ParallelRequests.EngineCall<Outcome>>map(carry -> connection -> send(connection, carry))
                     .toList());

@@ -47,16 +47,16 @@ class ProgressStateTest {
             {"ReplicatedJob": {"TotalCompletions": 0}} | ``                                 | 0 | 0 | true  | false
             """)
     void aServiceIsDoneWhenAllDesiredTasksRunOrHaveFinished(
-            String mode, String tasks, long running, long desired, boolean isDone, boolean isLost) throws IOException {
+            String mode, String tasks, long running, long desired, boolean isDone, boolean hasFailed) throws IOException {
         JsonObject service =
                 parseJson("{\"Spec\": {\"Mode\": %s}, \"JobStatus\": {\"JobIteration\": {\"Index\": 1}}}".formatted(mode));
 
-        ProgressState standing = ProgressState.of(service, tasks(tasks), Set.of("a", "b"));
+        ProgressState progress = ProgressState.of(service, tasks(tasks), Set.of("a", "b"));
 
-        assertThat(standing.running()).isEqualTo(running);
-        assertThat(standing.desired()).isEqualTo(desired);
-        assertThat(standing.isDone()).isEqualTo(isDone);
-        assertThat(!standing.failure().isEmpty()).isEqualTo(isLost);
+        assertThat(progress.running()).isEqualTo(running);
+        assertThat(progress.desired()).isEqualTo(desired);
+        assertThat(progress.isDone()).isEqualTo(isDone);
+        assertThat(!progress.failure().isEmpty()).isEqualTo(hasFailed);
     }
 
     @ParameterizedTest(name = "{0}, {1}, {2}: {3}")

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class EditedComposeFileTest {
-    private static final RunningStack NEW = new RunningStack("shop", List.of(), List.of(), Optional.empty());
+    private static final RunningStack EMPTY_STACK = new RunningStack("shop", List.of(), List.of(), Optional.empty());
     private static final String WITH_SECRET =
             "{services: {a: {image: x, secrets: [key], environment: [B]}}, secrets: {key: {environment: KEY}}}";
 
@@ -39,7 +39,7 @@ class EditedComposeFileTest {
     void theServersFilesAndVariablesAreRefused(String text, String reason, @TempDir Path server) throws IOException {
         Path marker = Files.writeString(server.resolve("marker"), "services: {b: {image: marked}}");
 
-        var planned = new EditedComposeFile("shop", "\n" + text.replace("MARKER", marker.toString()), "").plan(NEW);
+        var planned = new EditedComposeFile("shop", "\n" + text.replace("MARKER", marker.toString()), "").plan(EMPTY_STACK);
 
         assertThat(planned.plan()).isEmpty();
         assertThat(planned.problems())
@@ -65,27 +65,27 @@ class EditedComposeFileTest {
                 .collect(Collectors.joining(", "));
         String word = "x".repeat(50_000);
 
-        var planned = new EditedComposeFile("shop", text.replace("MANY", many).replace("TEXT", word), "LONG=" + word).plan(NEW);
+        var planned = new EditedComposeFile("shop", text.replace("MANY", many).replace("TEXT", word), "LONG=" + word).plan(EMPTY_STACK);
 
         assertThat(planned.problems()).anyMatch(note -> note.text().contains("too large for the page"));
     }
 
     @Test
     void aRangeOfFiveThousandPortsIsAccepted() {
-        var planned = new EditedComposeFile("shop", "services: {a: {image: x, ports: ['5000-9999:5000-9999']}}", "").plan(NEW);
+        var planned = new EditedComposeFile("shop", "services: {a: {image: x, ports: ['5000-9999:5000-9999']}}", "").plan(EMPTY_STACK);
 
         assertThat(planned.plan()).isPresent();
     }
 
     @Test
     void aStoredVariableThatContainsASecretCausesAWarning() {
-        var planned = new EditedComposeFile("shop", WITH_SECRET, "KEY=sesame\nB=db://me:${KEY}@db").plan(NEW);
+        var planned = new EditedComposeFile("shop", WITH_SECRET, "KEY=sesame\nB=db://me:${KEY}@db").plan(EMPTY_STACK);
 
         assertThat(planned.warnings().toString())
                 .contains("`B` contains the secret `KEY`")
                 .doesNotContain("sesame");
         assertThat(new EditedComposeFile("shop", WITH_SECRET, "KEY=sesame\nB=b")
-                        .plan(NEW)
+                        .plan(EMPTY_STACK)
                         .warnings()
                         .toString())
                 .doesNotContain("contains the secret");
@@ -94,7 +94,7 @@ class EditedComposeFileTest {
     @Test
     void variablesAreOnlyThoseOfThePage() {
         var planned =
-                new EditedComposeFile("shop", "services: {a: {image: x, environment: [PATH, 'A=<$PATH$B>']}}", "B=b").plan(NEW);
+                new EditedComposeFile("shop", "services: {a: {image: x, environment: [PATH, 'A=<$PATH$B>']}}", "B=b").plan(EMPTY_STACK);
 
         assertThat(planned.plan().orElseThrow().services().toString())
                 .contains("A=<b>")
@@ -105,7 +105,7 @@ class EditedComposeFileTest {
     @Test
     void aSecretsVariableIsNotKeptAndNotNeededAgain() {
         String kept = new EditedComposeFile("shop", WITH_SECRET, "KEY=sesame\nB='a \"$b\" \\ #\nc'")
-                .plan(NEW)
+                .plan(EMPTY_STACK)
                 .keptVariables();
         var secret = JsonObject.of(Map.of("ID", "1", "Spec", Map.of("Name", "shop_key")));
 
@@ -123,6 +123,6 @@ class EditedComposeFileTest {
     void theServerDecryptsNothing() {
         var file = new EditedComposeFile("shop", "services: {web: {image: web}}", "A=ENC[AES256_GCM,data:EA==,type:str]");
 
-        assertThat(file.plan(NEW).problems().toString()).contains("only `panal stack deploy` decrypts");
+        assertThat(file.plan(EMPTY_STACK).problems().toString()).contains("only `panal stack deploy` decrypts");
     }
 }

@@ -12,7 +12,7 @@ final class ConsistencyChecks {
     /// Two keys with the same meaning, whose values are numbers.
     private record EquivalentKeys(String key, List<String> inDeploy) {}
 
-    private static final List<EquivalentKeys> TWICE = List.of(
+    private static final List<EquivalentKeys> EQUIVALENT_KEYS = List.of(
             new EquivalentKeys("scale", List.of("replicas")),
             new EquivalentKeys("cpus", List.of("resources", "limits", "cpus")),
             new EquivalentKeys("mem_limit", List.of("resources", "limits", "memory")),
@@ -50,8 +50,8 @@ final class ConsistencyChecks {
         }
     }
 
-    private static boolean isNameCharacter(int each) {
-        return "._-".indexOf(each) >= 0 || (each < 128 && Character.isLetterOrDigit(each));
+    private static boolean isNameCharacter(int character) {
+        return "._-".indexOf(character) >= 0 || (character < 128 && Character.isLetterOrDigit(character));
     }
 
     private void checkObject(String kind, Mapping object, Place place, KeyPath trail) {
@@ -86,7 +86,7 @@ final class ConsistencyChecks {
         if (!service.mappingAt("networks").entries().isEmpty()) {
             requireAtMostOneKey(service, List.of("network_mode", "networks"), place, trail);
         }
-        TWICE.forEach(twice -> requireEqualValues(service, twice, trail));
+        EQUIVALENT_KEYS.forEach(twice -> requireEqualValues(service, twice, trail));
         long copies = Long.parseLong(service.text("scale")
                 .or(() -> service.mappingAt("deploy").text("replicas"))
                 .orElse("1"));
@@ -96,19 +96,19 @@ final class ConsistencyChecks {
         }
     }
 
-    private void requireEqualValues(Mapping service, EquivalentKeys twice, KeyPath trail) {
+    private void requireEqualValues(Mapping service, EquivalentKeys keys, KeyPath trail) {
         Mapping below = service.mappingAt("deploy");
-        for (String step : twice.inDeploy().subList(0, twice.inDeploy().size() - 1)) {
+        for (String step : keys.inDeploy().subList(0, keys.inDeploy().size() - 1)) {
             below = below.mappingAt(step);
         }
-        Optional<BigDecimal> ofService = service.text(twice.key()).map(BigDecimal::new);
-        Optional<BigDecimal> deployed = below.text(twice.inDeploy().getLast()).map(BigDecimal::new);
+        Optional<BigDecimal> ofService = service.text(keys.key()).map(BigDecimal::new);
+        Optional<BigDecimal> deployed = below.text(keys.inDeploy().getLast()).map(BigDecimal::new);
         if (ofService.isPresent() && deployed.isPresent() && ofService.get().compareTo(deployed.get()) != 0) {
             findings.addError(
-                    service.at(twice.key()).orElse(service).place(),
-                    trail.at(twice.key()),
+                    service.at(keys.key()).orElse(service).place(),
+                    trail.at(keys.key()),
                     "differs from `deploy.%s`, which has the same meaning"
-                            .formatted(String.join(".", twice.inDeploy())));
+                            .formatted(String.join(".", keys.inDeploy())));
         }
     }
 }

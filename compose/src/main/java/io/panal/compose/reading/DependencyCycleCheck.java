@@ -21,7 +21,7 @@ final class DependencyCycleCheck {
     private boolean hasCycle;
 
     /// Services that were already checked.
-    private final SequencedSet<String> free = new LinkedHashSet<>();
+    private final SequencedSet<String> visited = new LinkedHashSet<>();
 
     DependencyCycleCheck(Mapping project, Diagnostics findings) {
         SequencedMap<String, Mapping.Entry> all =
@@ -44,7 +44,7 @@ final class DependencyCycleCheck {
     /// Reports the cycles, and returns the project, without its dependencies if plain ones form a cycle.
     Mapping resolve() {
         for (String name : services.entries().keySet()) {
-            if (!free.contains(name)) {
+            if (!visited.contains(name)) {
                 searchFrom(name);
             }
         }
@@ -60,35 +60,35 @@ final class DependencyCycleCheck {
     /// Follows the dependencies of a service. Uses a loop instead of recursion, because chains may be long.
     private void searchFrom(String start) {
         SequencedSet<String> path = new LinkedHashSet<>(List.of(start));
-        List<List<String>> open = new ArrayList<>(List.of(dependenciesOf(start)));
-        while (!open.isEmpty()) {
-            List<String> others = open.getLast();
-            if (others.isEmpty()) {
-                open.removeLast();
-                free.add(path.removeLast());
+        List<List<String>> stack = new ArrayList<>(List.of(dependenciesOf(start)));
+        while (!stack.isEmpty()) {
+            List<String> dependencies = stack.getLast();
+            if (dependencies.isEmpty()) {
+                stack.removeLast();
+                visited.add(path.removeLast());
                 continue;
             }
-            String next = others.removeLast();
+            String next = dependencies.removeLast();
             if (path.contains(next)) {
                 reportCycle(path, next);
-                free.addAll(path);
+                visited.addAll(path);
                 return;
             }
-            if (!free.contains(next)) {
+            if (!visited.contains(next)) {
                 path.add(next);
-                open.add(dependenciesOf(next));
+                stack.add(dependenciesOf(next));
             }
         }
     }
 
     private void reportCycle(SequencedSet<String> path, String first) {
-        List<String> circle = new ArrayList<>(
-                path.stream().dropWhile(each -> !each.equals(first)).toList());
-        circle.add(first);
+        List<String> cycle = new ArrayList<>(
+                path.stream().dropWhile(service -> !service.equals(first)).toList());
+        cycle.add(first);
         hasCycle = true;
         Place place = services.mappingAt(first).place();
         KeyPath trail = KeyPath.of("services", first, "depends_on");
-        String message = "services wait for each other: " + String.join(" -> ", circle);
+        String message = "services wait for each other: " + String.join(" -> ", cycle);
         if (isPlain) {
             findings.addWarning(place, trail, message + "; so all services start at once, as in Docker's swarm");
         } else {

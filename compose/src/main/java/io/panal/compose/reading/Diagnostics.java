@@ -10,17 +10,17 @@ import java.util.SequencedSet;
 /// Collects errors and warnings for the user while a project is read.
 final class Diagnostics {
     /// The most errors to report. More errors usually have the same cause.
-    private static final int MOST = 50;
+    private static final int MESSAGES_MAX = 50;
 
     private final SequencedSet<Problem> problems = new LinkedHashSet<>();
-    private final SequencedSet<Problem> remarks = new LinkedHashSet<>();
+    private final SequencedSet<Problem> warnings = new LinkedHashSet<>();
 
     void addError(Place place, KeyPath trail, String message) {
         add(problems, new Problem(place, trail.toString(), message));
     }
 
     void addWarning(Place place, KeyPath trail, String message) {
-        add(remarks, new Problem(place, trail.toString(), message));
+        add(warnings, new Problem(place, trail.toString(), message));
     }
 
     boolean hasProblems() {
@@ -33,7 +33,7 @@ final class Diagnostics {
     }
 
     List<Problem> warnings() {
-        return sortByPosition(remarks);
+        return sortByPosition(warnings);
     }
 
     private static List<Problem> sortByPosition(SequencedSet<Problem> all) {
@@ -48,7 +48,7 @@ final class Diagnostics {
     }
 
     private static void add(SequencedSet<Problem> all, Problem problem) {
-        if (all.size() < MOST) {
+        if (all.size() < MESSAGES_MAX) {
             all.add(problem);
         }
     }

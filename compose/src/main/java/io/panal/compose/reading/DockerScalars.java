@@ -34,7 +34,7 @@ final class DockerScalars {
                 case "$$" -> Optional.of("$");
                 default -> evaluate(matcher.group(matcher.start(1) < 0 ? 2 : 1), source);
             };
-            if (replacement.isEmpty() || result.length() > Variables.LONGEST) {
+            if (replacement.isEmpty() || result.length() > Variables.RESULT_LENGTH_MAX) {
                 return Variables.interpolate(text, source);
             }
             matcher.appendReplacement(result, Matcher.quoteReplacement(replacement.get()));

@@ -12,7 +12,7 @@ import java.util.function.BiFunction;
 
 /// Applies the [DockerRule]s that concern single keys of services.
 final class DockerServices {
-    private static final List<String> FREE_VALUES =
+    private static final List<String> STRING_MAP_PATHS =
             List.of("environment", "labels", "sysctls", "deploy.labels", "logging.options");
 
     private DockerServices() {}
@@ -21,7 +21,7 @@ final class DockerServices {
     static Mapping rewriteNumbers(Mapping project, ReadContext surroundings) {
         Mapping result = project;
         if (surroundings.isEnabled(DockerRule.NUMBERS)) {
-            for (String path : FREE_VALUES) {
+            for (String path : STRING_MAP_PATHS) {
                 result = rewrite(
                         result,
                         "services.*." + path + ".*",

@@ -16,10 +16,10 @@ record Document(Mapping tree, List<List<String>> resetPaths) {
     /// @param path the path of that tree in the document
     Mapping applyResets(Mapping earlier, List<String> path) {
         Mapping remainder = earlier;
-        for (List<String> forgotten : resetPaths) {
-            if (forgotten.size() > path.size()
-                    && forgotten.subList(0, path.size()).equals(path)) {
-                remainder = without(remainder, forgotten.subList(path.size(), forgotten.size()));
+        for (List<String> resetPath : resetPaths) {
+            if (resetPath.size() > path.size()
+                    && resetPath.subList(0, path.size()).equals(path)) {
+                remainder = without(remainder, resetPath.subList(path.size(), resetPath.size()));
             }
         }
         return remainder;

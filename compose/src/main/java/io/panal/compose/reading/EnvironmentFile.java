@@ -12,23 +12,23 @@ import java.util.function.Function;
 /// A variable without `=` gets its value from the environment. If there is none, it is left out.
 final class EnvironmentFile {
     /// The most characters in all values of a file together.
-    private static final int LONGEST = 8 << 20;
+    private static final int TOTAL_VALUE_LENGTH_MAX = 8 << 20;
 
     private final String file;
     private final String text;
-    private final Function<String, Optional<String>> outside;
+    private final Function<String, Optional<String>> environment;
     private final Diagnostics findings;
     private final SequencedMap<String, String> variables = new LinkedHashMap<>();
     private Optional<Consumer<String>> decryptedValues = Optional.empty();
-    private int at;
+    private int position;
     private int line = 1;
-    private long length;
+    private long totalValueLength;
 
-    /// @param outside the variables of the environment, which override those in the file
-    EnvironmentFile(String file, String text, Function<String, Optional<String>> outside, Diagnostics findings) {
+    /// @param environment the variables of the environment, which override those in the file
+    EnvironmentFile(String file, String text, Function<String, Optional<String>> environment, Diagnostics findings) {
         this.file = file;
         this.text = text.replace("\r\n", "\n");
-        this.outside = outside;
+        this.environment = environment;
         this.findings = findings;
     }
 
@@ -48,11 +48,11 @@ final class EnvironmentFile {
     /// variables.
     void addTo(SequencedMap<String, String> earlier) {
         variables.putAll(earlier);
-        while (at < text.length() && length <= LONGEST) {
+        while (position < text.length() && totalValueLength <= TOTAL_VALUE_LENGTH_MAX) {
             parseStatement();
         }
-        if (length > LONGEST) {
-            reportError("the values have more than %,d characters after variables are replaced".formatted(LONGEST));
+        if (totalValueLength > TOTAL_VALUE_LENGTH_MAX) {
+            reportError("the values have more than %,d characters after variables are replaced".formatted(TOTAL_VALUE_LENGTH_MAX));
         }
         earlier.putAll(variables);
     }
@@ -65,13 +65,13 @@ final class EnvironmentFile {
                 earlier.put(line.substring(0, equals), line.substring(equals + 1));
                 decryptedValues.ifPresent(values -> values.accept(line.substring(equals + 1)));
             } else if (!line.isBlank() && !line.startsWith("#")) {
-                outside.apply(line.strip()).ifPresent(value -> earlier.put(line.strip(), value));
+                environment.apply(line.strip()).ifPresent(value -> earlier.put(line.strip(), value));
             }
         }
     }
 
     private void parseStatement() {
-        String rest = text.substring(at, lineEnd());
+        String rest = text.substring(position, lineEnd());
         String start = rest.stripLeading();
         if (start.isEmpty() || start.startsWith("#")) {
             nextLine();
@@ -88,12 +88,12 @@ final class EnvironmentFile {
             return;
         }
         if (separator == start.length()) {
-            outside.apply(name).ifPresent(value -> put(name, value));
+            environment.apply(name).ifPresent(value -> put(name, value));
             nextLine();
             return;
         }
         String value = start.substring(separator + 1).stripLeading();
-        at = lineEnd() - value.length();
+        position = lineEnd() - value.length();
         if (value.startsWith("\"") || value.startsWith("'")) {
             parseQuotedValue(name, value.charAt(0));
         } else {
@@ -112,22 +112,22 @@ final class EnvironmentFile {
     private void parseQuotedValue(String name, char quote) {
         StringBuilder value = new StringBuilder();
         int begin = line;
-        for (at++; at < text.length() && text.charAt(at) != quote; at++) {
-            char each = text.charAt(at);
-            line += each == '\n' ? 1 : 0;
-            if (each == '\\' && at + 1 < text.length()) {
-                value.append(quote == '"' ? unescapeInDoubleQuotes(text.charAt(++at)) : unescapeInSingleQuotes(text.charAt(++at)));
+        for (position++; position < text.length() && text.charAt(position) != quote; position++) {
+            char character = text.charAt(position);
+            line += character == '\n' ? 1 : 0;
+            if (character == '\\' && position + 1 < text.length()) {
+                value.append(quote == '"' ? unescapeInDoubleQuotes(text.charAt(++position)) : unescapeInSingleQuotes(text.charAt(++position)));
             } else {
-                value.append(each);
+                value.append(character);
             }
         }
-        if (at >= text.length()) {
+        if (position >= text.length()) {
             line = begin;
             reportError("no %c closes the value of `%s`".formatted(quote, name));
             return;
         }
-        at++;
-        String rest = text.substring(at, lineEnd()).strip();
+        position++;
+        String rest = text.substring(position, lineEnd()).strip();
         if (!rest.isEmpty() && !rest.startsWith("#")) {
             reportError("there is an unexpected `%s` after the value of `%s`".formatted(rest, name));
         }
@@ -135,27 +135,27 @@ final class EnvironmentFile {
         nextLine();
     }
 
-    private static String unescapeInDoubleQuotes(char each) {
-        return switch (each) {
+    private static String unescapeInDoubleQuotes(char character) {
+        return switch (character) {
             case 'n' -> "\n";
             case 'r' -> "\r";
             case 't' -> "\t";
-            case '"', '\\' -> String.valueOf(each);
+            case '"', '\\' -> String.valueOf(character);
             // The replacement of variables converts two dollar signs to one.
             case '$' -> "$$";
-            default -> "\\" + each;
+            default -> "\\" + character;
         };
     }
 
-    private static String unescapeInSingleQuotes(char each) {
-        return each == '\'' ? "'" : "\\" + each;
+    private static String unescapeInSingleQuotes(char character) {
+        return character == '\'' ? "'" : "\\" + character;
     }
 
     private String interpolate(String value) {
         Variables.Source source = new Variables.Source() {
             @Override
             public Optional<String> value(String name) {
-                return outside.apply(name).or(() -> Optional.ofNullable(variables.get(name)));
+                return environment.apply(name).or(() -> Optional.ofNullable(variables.get(name)));
             }
 
             @Override
@@ -178,7 +178,7 @@ final class EnvironmentFile {
     }
 
     private void put(String name, String value) {
-        length += value.length();
+        totalValueLength += value.length();
         variables.put(name, value);
         decryptedValues.ifPresent(values -> values.accept(value));
     }
@@ -192,17 +192,17 @@ final class EnvironmentFile {
         return start.length();
     }
 
-    private static boolean isNameCharacter(int each) {
-        return Character.isLetterOrDigit(each) || "_.-[]".indexOf(each) >= 0;
+    private static boolean isNameCharacter(int character) {
+        return Character.isLetterOrDigit(character) || "_.-[]".indexOf(character) >= 0;
     }
 
     private int lineEnd() {
-        int end = text.indexOf('\n', at);
+        int end = text.indexOf('\n', position);
         return end < 0 ? text.length() : end;
     }
 
     private void nextLine() {
-        at = lineEnd() + 1;
+        position = lineEnd() + 1;
         line++;
     }
 

@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /// Merges each service of a file with the service that it extends.
 final class ExtendsResolver {
-    private static final int LONGEST_CHAIN = 100;
+    private static final int CHAIN_LENGTH_MAX = 100;
 
     /// The files of a project, so that each one is read only once.
     private record FileCache(Function<String, Document> source, Map<String, ExtendsResolver> known, ProjectSizeBudget growth) {}
@@ -24,7 +24,7 @@ final class ExtendsResolver {
     private final FileCache files;
     private final Diagnostics findings;
     private final Mapping services;
-    private final SequencedMap<String, Mapping> whole = new LinkedHashMap<>();
+    private final SequencedMap<String, Mapping> resolvedServices = new LinkedHashMap<>();
 
     private ExtendsResolver(String path, Document document, FileCache files, Diagnostics findings) {
         this.path = path;
@@ -36,8 +36,8 @@ final class ExtendsResolver {
 
     /// Returns the file with all extended services merged. These may be in the same file or in others.
     static Mapping resolve(
-            String path, Document document, Function<String, Document> others, Diagnostics findings, ProjectSizeBudget growth) {
-        FileCache files = new FileCache(others, new LinkedHashMap<>(), growth);
+            String path, Document document, Function<String, Document> loader, Diagnostics findings, ProjectSizeBudget growth) {
+        FileCache files = new FileCache(loader, new LinkedHashMap<>(), growth);
         ExtendsResolver file = new ExtendsResolver(path, document, files, findings);
         files.known().put(path, file);
         return file.resolveAll();
@@ -58,7 +58,7 @@ final class ExtendsResolver {
 
     /// @param chain the services that led here, each with its file
     private Mapping resolveService(String name, List<String> chain) {
-        Mapping known = whole.get(name);
+        Mapping known = resolvedServices.get(name);
         if (known != null) {
             return known;
         }
@@ -68,7 +68,7 @@ final class ExtendsResolver {
                 .text("service")
                 .map(base -> mergeWithBase(name, extending, base, chain))
                 .orElse(extending);
-        whole.put(name, service);
+        resolvedServices.put(name, service);
         return service;
     }
 
@@ -80,7 +80,7 @@ final class ExtendsResolver {
         String step = "`%s` in %s".formatted(name, path);
         boolean isCircle = chain.contains(step);
         chain.add(step);
-        if (isCircle || chain.size() > LONGEST_CHAIN) {
+        if (isCircle || chain.size() > CHAIN_LENGTH_MAX) {
             String steps = String.join(" -> ", chain.subList(Math.max(0, chain.size() - 10), chain.size()));
             findings.addError(
                     place, trail, (isCircle ? "services extend each other: " : "the chain is too long: ") + steps);
@@ -102,13 +102,13 @@ final class ExtendsResolver {
         return TreeOverlay.merge(Specification.SERVICE, earlier, alone) instanceof Mapping service ? service : alone;
     }
 
-    private ExtendsResolver resolverFor(String other) {
-        ExtendsResolver known = files.known().get(other);
+    private ExtendsResolver resolverFor(String otherPath) {
+        ExtendsResolver known = files.known().get(otherPath);
         if (known != null) {
             return known;
         }
-        ExtendsResolver read = new ExtendsResolver(other, files.source().apply(other), files, findings);
-        files.known().put(other, read);
+        ExtendsResolver read = new ExtendsResolver(otherPath, files.source().apply(otherPath), files, findings);
+        files.known().put(otherPath, read);
         return read;
     }
 }

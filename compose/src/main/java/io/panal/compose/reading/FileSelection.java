@@ -10,10 +10,10 @@ import java.util.regex.Pattern;
 ///
 /// @param files absolute paths, or `-` for the standard input; later files override earlier ones
 record FileSelection(List<String> files, ReadContext surroundings) {
-    private static final List<String> ON = List.of("1", "true");
-    private static final List<String> NAMES =
+    private static final List<String> TRUE_VALUES = List.of("1", "true");
+    private static final List<String> DEFAULT_FILE_NAMES =
             List.of("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml");
-    private static final List<String> OVERRIDES = List.of(
+    private static final List<String> OVERRIDE_FILE_NAMES = List.of(
             "compose.override.yml",
             "compose.override.yaml",
             "docker-compose.override.yml",
@@ -44,7 +44,7 @@ record FileSelection(List<String> files, ReadContext surroundings) {
             findings.addError(
                     new Place(request.directory(), 1, 1),
                     KeyPath.of(),
-                    "there is no %s here or above".formatted(String.join(", ", NAMES)));
+                    "there is no %s here or above".formatted(String.join(", ", DEFAULT_FILE_NAMES)));
             return new FileSelection(files, here);
         }
         String directory = files.getFirst().equals("-") ? request.directory() : ReadContext.parentOf(files.getFirst());
@@ -53,10 +53,10 @@ record FileSelection(List<String> files, ReadContext surroundings) {
 
     private static List<String> findDefaultFiles(String directory, TextFileReader texts) {
         for (String at = directory; ; at = ReadContext.parentOf(at)) {
-            Optional<String> file = firstExistingFile(at, NAMES, texts);
+            Optional<String> file = firstExistingFile(at, DEFAULT_FILE_NAMES, texts);
             if (file.isPresent()) {
                 List<String> files = new ArrayList<>(List.of(file.get()));
-                firstExistingFile(at, OVERRIDES, texts).ifPresent(files::add);
+                firstExistingFile(at, OVERRIDE_FILE_NAMES, texts).ifPresent(files::add);
                 return files;
             }
             if (at.equals("/")) {
@@ -82,15 +82,15 @@ record FileSelection(List<String> files, ReadContext surroundings) {
                         .map(files -> List.of(files.split(",", -1)))
                         .orElse(List.of())
                 : request.environmentFiles();
-        String usual = surroundings.resolvePath(".env");
+        String defaultFile = surroundings.resolvePath(".env");
         // Docker decrypts nothing, so an encrypted file is meant for Panal.
-        boolean isOff = (here.isEnabled(DockerRule.NO_DOT_ENV) && !texts.isEncrypted(usual))
+        boolean isDisabled = (here.isEnabled(DockerRule.NO_DOT_ENV) && !texts.isEncrypted(defaultFile))
                 || here.variable("COMPOSE_DISABLE_ENV_FILE")
-                        .filter(ON::contains)
+                        .filter(TRUE_VALUES::contains)
                         .isPresent();
-        List<String> files = named.isEmpty() && !isOff && texts.exists(usual)
-                ? List.of(usual)
+        List<String> files = named.isEmpty() && !isDisabled && texts.exists(defaultFile)
+                ? List.of(defaultFile)
                 : named.stream().map(here::resolvePath).toList();
-        return texts.loadEnvironmentFiles(files, surroundings, new Place(files.isEmpty() ? usual : files.getFirst(), 1, 1), KeyPath.of());
+        return texts.loadEnvironmentFiles(files, surroundings, new Place(files.isEmpty() ? defaultFile : files.getFirst(), 1, 1), KeyPath.of());
     }
 }

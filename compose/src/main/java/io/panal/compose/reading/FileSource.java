@@ -3,7 +3,7 @@ package io.panal.compose.reading;
 /// Reads files for this package.
 public interface FileSource {
     /// The size of the longest file that is read.
-    int LONGEST_BYTES = 16 << 20;
+    int FILE_BYTES_MAX = 16 << 20;
 
     /// @param path absolute, or `-` for the standard input
     /// @param atMostBytes if the file is longer, the result is [Result.TooLong]

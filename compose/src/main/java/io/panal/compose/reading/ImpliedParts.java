@@ -11,15 +11,15 @@ import java.util.SequencedMap;
 /// Adds what a project implies: names of its objects, the default network of services, and dependencies on
 /// services whose volumes or namespaces a service shares.
 final class ImpliedParts {
-    private static final List<String> OBJECTS = List.of("networks", "volumes", "configs", "secrets");
-    private static final List<String> SHARED = List.of("network_mode", "ipc", "pid");
-    private static final String OF_SERVICE = "service:";
+    private static final List<String> NAMED_OBJECT_KINDS = List.of("networks", "volumes", "configs", "secrets");
+    private static final List<String> NAMESPACE_KEYS = List.of("network_mode", "ipc", "pid");
+    private static final String SERVICE_PREFIX = "service:";
 
-    private final String name;
+    private final String projectName;
 
     /// @param name the name of the project
     ImpliedParts(String name) {
-        this.name = name;
+        this.projectName = name;
     }
 
     Mapping addTo(Mapping project) {
@@ -32,7 +32,7 @@ final class ImpliedParts {
         Mapping complete = isDefaultUsed && networks.at("default").isEmpty()
                 ? written.with("networks", networks.with("default", Mapping.empty(project.place())))
                 : written;
-        for (String kind : OBJECTS) {
+        for (String kind : NAMED_OBJECT_KINDS) {
             complete = withDefaultNames(complete, kind);
         }
         return complete;
@@ -50,7 +50,7 @@ final class ImpliedParts {
                 return entry;
             }
             boolean isExternal = object.text("external").filter("true"::equals).isPresent();
-            Scalar full = Scalar.ofString(entry.place(), isExternal ? key : name + "_" + key);
+            Scalar full = Scalar.ofString(entry.place(), isExternal ? key : projectName + "_" + key);
             return new Mapping.Entry(entry.place(), object.with("name", full));
         });
         return project.with(kind, new Mapping(objects.place(), named));
@@ -77,10 +77,10 @@ final class ImpliedParts {
 
     private static Mapping withImpliedDependencies(Mapping service, Mapping services) {
         Mapping dependent = service;
-        for (String key : SHARED) {
+        for (String key : NAMESPACE_KEYS) {
             String shared = service.text(key).orElse("");
-            if (shared.startsWith(OF_SERVICE)) {
-                dependent = withDependency(shared.substring(OF_SERVICE.length()), true, dependent);
+            if (shared.startsWith(SERVICE_PREFIX)) {
+                dependent = withDependency(shared.substring(SERVICE_PREFIX.length()), true, dependent);
             }
         }
         for (Tree link : service.items("links")) {

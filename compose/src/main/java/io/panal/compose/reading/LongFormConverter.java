@@ -23,29 +23,29 @@ import java.util.SequencedMap;
 final class LongFormConverter {
     private final ReadContext surroundings;
     private final Diagnostics findings;
-    private final Normalization completion;
+    private final Normalization normalization;
 
     LongFormConverter(ReadContext surroundings, Diagnostics findings) {
         this.surroundings = surroundings;
         this.findings = findings;
-        this.completion = new Normalization(surroundings, findings);
+        this.normalization = new Normalization(surroundings, findings);
     }
 
-    Tree convert(KeyShape shape, Tree typed, KeyPath trail) {
-        if (typed instanceof Scalar scalar && scalar.isNull()) {
-            return typed;
+    Tree convert(KeyShape shape, Tree input, KeyPath trail) {
+        if (input instanceof Scalar scalar && scalar.isNull()) {
+            return input;
         }
         return switch (shape) {
-            case KeyShape.WithShortForm(var form, KeyShape written) ->
+            case KeyShape.WithShortForm(var form, KeyShape longShape) ->
                 form.expander()
-                        .expand(typed, new ShortFormReporter(findings, trail))
-                        .map(tree -> convert(written, tree, trail))
-                        .orElse(typed);
-            case KeyShape.Value value -> convertScalar(value, typed, trail);
-            case KeyShape.Section section -> convertSection(section, typed, trail);
-            case KeyShape.Names names -> convertMap(names, typed, trail);
-            case KeyShape.Items items -> convertList(items, typed, trail);
-            case KeyShape.Anything _ -> typed;
+                        .expand(input, new ShortFormReporter(findings, trail))
+                        .map(tree -> convert(longShape, tree, trail))
+                        .orElse(input);
+            case KeyShape.Value value -> convertScalar(value, input, trail);
+            case KeyShape.Section section -> convertSection(section, input, trail);
+            case KeyShape.Names names -> convertMap(names, input, trail);
+            case KeyShape.Items items -> convertList(items, input, trail);
+            case KeyShape.Anything _ -> input;
         };
     }
 
@@ -61,19 +61,19 @@ final class LongFormConverter {
         }
     }
 
-    private Tree convertScalar(KeyShape.Value value, Tree typed, KeyPath trail) {
-        if (!(typed instanceof Scalar scalar)) {
-            return reportInvalid(typed, trail, "must be " + value.kind().description());
+    private Tree convertScalar(KeyShape.Value value, Tree input, KeyPath trail) {
+        if (!(input instanceof Scalar scalar)) {
+            return reportInvalid(input, trail, "must be " + value.kind().description());
         }
         Optional<Scalar> known = ValueForms.normalize(value.kind(), scalar);
         if (known.isEmpty()) {
             return reportInvalid(
-                    typed, trail, "must be %s, not `%s`".formatted(value.kind().description(), scalar.text()));
+                    input, trail, "must be %s, not `%s`".formatted(value.kind().description(), scalar.text()));
         }
         boolean isFree = value.choices().isEmpty() || scalar.text().isEmpty();
         if (!isFree && value.choices().stream().noneMatch(choice -> matchesChoice(choice, scalar.text()))) {
             String choices = String.join("`, `", value.choices());
-            return reportInvalid(typed, trail, "must be one of `%s`, not `%s`".formatted(choices, scalar.text()));
+            return reportInvalid(input, trail, "must be one of `%s`, not `%s`".formatted(choices, scalar.text()));
         }
         if (value.kind() == ValueKind.BOOLEAN && ValueForms.isLegacyBoolean(scalar.text())) {
             findings.addWarning(
@@ -94,13 +94,13 @@ final class LongFormConverter {
                 : known.get();
     }
 
-    private Scalar resolvePath(ValueKind kind, Scalar written) {
+    private Scalar resolvePath(ValueKind kind, Scalar scalar) {
         boolean isAddress = kind == ValueKind.SOURCE
-                && (written.text().startsWith("git@")
-                        || written.text().startsWith("github.com/")
-                        || written.text().startsWith("service:")
-                        || written.text().startsWith("target:"));
-        return isAddress ? written : Scalar.ofString(written.place(), surroundings.resolvePath(written.text()));
+                && (scalar.text().startsWith("git@")
+                        || scalar.text().startsWith("github.com/")
+                        || scalar.text().startsWith("service:")
+                        || scalar.text().startsWith("target:"));
+        return isAddress ? scalar : Scalar.ofString(scalar.place(), surroundings.resolvePath(scalar.text()));
     }
 
     private static boolean matchesChoice(String choice, String text) {
@@ -109,30 +109,30 @@ final class LongFormConverter {
                 : choice.equals(text);
     }
 
-    private Tree convertSection(KeyShape.Section section, Tree typed, KeyPath trail) {
-        if (!(typed instanceof Mapping mapping)) {
+    private Tree convertSection(KeyShape.Section section, Tree input, KeyPath trail) {
+        if (!(input instanceof Mapping mapping)) {
             return reportInvalid(
-                    typed,
+                    input,
                     trail,
                     "must have keys of its own, such as `%s:`"
                             .formatted(section.keys().firstEntry().getKey()));
         }
-        SequencedMap<String, Mapping.Entry> written = new LinkedHashMap<>();
+        SequencedMap<String, Mapping.Entry> converted = new LinkedHashMap<>();
         for (var entry : mapping.entries().entrySet()) {
             String name = entry.getKey();
             Place place = entry.getValue().place();
             Tree value = entry.getValue().value();
             SpecificationKey key = section.keys().get(name);
             if (key != null) {
-                written.put(name, new Mapping.Entry(place, convert(key.shape(), value, trail.at(name))));
+                converted.put(name, new Mapping.Entry(place, convert(key.shape(), value, trail.at(name))));
             } else if (name.startsWith("x-")) {
-                written.put(name, entry.getValue());
+                converted.put(name, entry.getValue());
             } else {
                 String nearest = Suggestions.forComposeMessage(name, section.keys().sequencedKeySet());
                 findings.addError(place, trail.at(name), "is not a key of the specification" + nearest);
             }
         }
-        return withAbsoluteBindPaths(new Mapping(mapping.place(), written));
+        return withAbsoluteBindPaths(new Mapping(mapping.place(), converted));
     }
 
     /// Two values are paths only in certain cases: the source of a bind mount, and the device of a volume with `o:
@@ -158,19 +158,19 @@ final class LongFormConverter {
                 .orElse(mapping);
     }
 
-    private Tree convertMap(KeyShape.Names names, Tree typed, KeyPath trail) {
-        if (!(typed instanceof Mapping mapping)) {
-            return reportInvalid(typed, trail, "must be names with their values, as in `a: b`");
+    private Tree convertMap(KeyShape.Names names, Tree input, KeyPath trail) {
+        if (!(input instanceof Mapping mapping)) {
+            return reportInvalid(input, trail, "must be names with their values, as in `a: b`");
         }
-        SequencedMap<String, Mapping.Entry> written = new LinkedHashMap<>();
+        SequencedMap<String, Mapping.Entry> converted = new LinkedHashMap<>();
         for (var entry : mapping.entries().entrySet()) {
             Tree value = convert(names.value(), entry.getValue().value(), trail.at(entry.getKey()));
-            written.put(
+            converted.put(
                     entry.getKey(),
                     new Mapping.Entry(
                             entry.getValue().place(), replaceNull(names.value().longForm(), value)));
         }
-        return new Mapping(mapping.place(), written);
+        return new Mapping(mapping.place(), converted);
     }
 
     /// A name without a value has a meaning: an empty text, or a section with only default values.
@@ -184,26 +184,26 @@ final class LongFormConverter {
         return shape instanceof KeyShape.Value ? Scalar.ofString(value.place(), "") : Mapping.empty(value.place());
     }
 
-    private Tree convertList(KeyShape.Items items, Tree typed, KeyPath trail) {
-        if (!(typed instanceof Sequence sequence)) {
-            return reportInvalid(typed, trail, "must be a list");
+    private Tree convertList(KeyShape.Items items, Tree input, KeyPath trail) {
+        if (!(input instanceof Sequence sequence)) {
+            return reportInvalid(input, trail, "must be a list");
         }
-        List<Tree> written = new ArrayList<>();
+        List<Tree> converted = new ArrayList<>();
         for (Tree item : sequence.items()) {
-            KeyPath below = trail.at(written.size());
+            KeyPath below = trail.at(converted.size());
             Tree value = convert(items.item(), item, below);
             if (item instanceof Scalar scalar && scalar.isNull()) {
                 findings.addError(item.place(), below, "is empty");
             }
             // Items of lists are never merged with those of later files, so they are completed here. Joining lists
             // by key needs the default values.
-            written.add(completion.normalize(items.item(), value, below));
+            converted.add(normalization.normalize(items.item(), value, below));
         }
-        return new Sequence(sequence.place(), TreeOverlay.deduplicate(items.mergeRule(), written));
+        return new Sequence(sequence.place(), TreeOverlay.deduplicate(items.mergeRule(), converted));
     }
 
-    private Tree reportInvalid(Tree typed, KeyPath trail, String message) {
-        findings.addError(typed.place(), trail, message);
-        return typed;
+    private Tree reportInvalid(Tree input, KeyPath trail, String message) {
+        findings.addError(input.place(), trail, message);
+        return input;
     }
 }

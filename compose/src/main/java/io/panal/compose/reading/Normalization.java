@@ -19,7 +19,7 @@ import java.util.SequencedMap;
 final class Normalization {
     private final ReadContext surroundings;
     private final Diagnostics findings;
-    private long values;
+    private long valueCount;
 
     Normalization(ReadContext surroundings, Diagnostics findings) {
         this.surroundings = surroundings;
@@ -27,11 +27,11 @@ final class Normalization {
     }
 
     Tree normalize(KeyShape shape, Tree tree, KeyPath trail) {
-        if (++values > YamlDocuments.MOST_VALUES) {
+        if (++valueCount > YamlDocuments.VALUES_MAX) {
             findings.addError(
                     new Place(tree.place().file(), 1, 1),
                     KeyPath.of(),
-                    "there are more than %,d values, including extended services".formatted(YamlDocuments.MOST_VALUES));
+                    "there are more than %,d values, including extended services".formatted(YamlDocuments.VALUES_MAX));
             return tree;
         }
         return switch (shape.longForm()) {
@@ -44,7 +44,7 @@ final class Normalization {
 
     private Tree normalizeMap(KeyShape value, Mapping mapping, KeyPath trail) {
         if (value.longForm() instanceof KeyShape.Value(ValueKind kind, List<String> _)) {
-            values += mapping.entries().size();
+            valueCount += mapping.entries().size();
             return kind == ValueKind.VARIABLE ? fillFromEnvironment(mapping) : mapping;
         }
         SequencedMap<String, Mapping.Entry> complete = new LinkedHashMap<>();
@@ -106,13 +106,13 @@ final class Normalization {
                 .map(value -> new Mapping.Entry(mapping.place(), value));
     }
 
-    private Optional<Tree> defaultValue(SpecificationKey key, String otherwise, Mapping mapping) {
+    private Optional<Tree> defaultValue(SpecificationKey key, String template, Mapping mapping) {
         Place place = mapping.place();
-        int brace = otherwise.indexOf('{');
+        int brace = template.indexOf('{');
         String text = brace < 0
-                ? otherwise
-                : otherwise.substring(0, brace)
-                        + mapping.text(otherwise.substring(brace + 1, otherwise.length() - 1))
+                ? template
+                : template.substring(0, brace)
+                        + mapping.text(template.substring(brace + 1, template.length() - 1))
                                 .orElse("");
         if (!(key.shape() instanceof KeyShape.Value(ValueKind kind, List<String> _))) {
             throw new IllegalStateException("only a single value may be a default: " + key);

@@ -15,19 +15,19 @@ record Profiles(List<String> names) {
         return names.contains("*")
                 || service.items("profiles").isEmpty()
                 || service.items("profiles").stream()
-                        .anyMatch(each -> each instanceof Scalar profile && names.contains(profile.text()));
+                        .anyMatch(item -> item instanceof Scalar profile && names.contains(profile.text()));
     }
 
     /// Removes services and jobs that are not selected.
     Mapping removeDisabled(Mapping project) {
-        Mapping applied = project;
+        Mapping result = project;
         for (String kind : List.of("services", "jobs")) {
-            SequencedMap<String, Mapping.Entry> asked =
+            SequencedMap<String, Mapping.Entry> enabled =
                     new LinkedHashMap<>(project.mappingAt(kind).entries());
-            if (asked.values().removeIf(entry -> entry.value() instanceof Mapping service && !isEnabled(service))) {
-                applied = applied.with(kind, new Mapping(project.mappingAt(kind).place(), asked));
+            if (enabled.values().removeIf(entry -> entry.value() instanceof Mapping service && !isEnabled(service))) {
+                result = result.with(kind, new Mapping(project.mappingAt(kind).place(), enabled));
             }
         }
-        return applied;
+        return result;
     }
 }

@@ -14,8 +14,8 @@ import java.util.SequencedMap;
 
 /// Merges the files of a project, including the services that they extend and the files that they include.
 final class ProjectLoader {
-    private static final int MOST_FILES = 1_000;
-    private static final int DEEPEST = 50;
+    private static final int FILES_MAX = 1_000;
+    private static final int INCLUDE_DEPTH_MAX = 50;
 
     /// An included project depends only on these values, so that equal ones are read only once.
     private record IncludeKey(List<String> paths, ReadContext surroundings) {}
@@ -24,10 +24,10 @@ final class ProjectLoader {
     private final Diagnostics findings;
     private final ProjectSizeBudget growth;
     private final ServiceFiles serviceFiles;
-    private final SequencedMap<String, List<Document>> raw = new LinkedHashMap<>();
-    private final SequencedMap<IncludeKey, Mapping> included = new LinkedHashMap<>();
-    private final SequencedMap<String, String> variables = new LinkedHashMap<>();
-    private int files;
+    private final SequencedMap<String, List<Document>> documentsByPath = new LinkedHashMap<>();
+    private final SequencedMap<IncludeKey, Mapping> includeCache = new LinkedHashMap<>();
+    private final SequencedMap<String, String> includedVariables = new LinkedHashMap<>();
+    private int fileCount;
 
     ProjectLoader(TextFileReader texts, Diagnostics findings, ProjectSizeBudget growth, ServiceFiles serviceFiles) {
         this.growth = growth;
@@ -37,41 +37,41 @@ final class ProjectLoader {
     }
 
     /// The documents of a file before any conversion. Each file is read only once.
-    List<Document> rawDocuments(String path, Place asker, KeyPath trail) {
-        List<Document> known = raw.get(path);
+    List<Document> rawDocuments(String path, Place referrer, KeyPath trail) {
+        List<Document> known = documentsByPath.get(path);
         if (known != null) {
             return known;
         }
-        List<Document> read = texts.read(path, asker, trail)
+        List<Document> read = texts.read(path, referrer, trail)
                 .map(text -> YamlDocuments.parse(path, text, findings))
                 .orElse(List.of());
-        raw.put(path, read);
+        documentsByPath.put(path, read);
         return read;
     }
 
     /// Variables that only the environment files of included projects contain.
     SequencedMap<String, String> includedVariables() {
-        return variables;
+        return includedVariables;
     }
 
     /// Reads a project with several files; later files override earlier ones.
     ///
-    /// @param above the files that include these, outermost first
-    Mapping read(List<String> paths, ReadContext surroundings, Place asker, List<String> above) {
+    /// @param includeChain the files that include these, outermost first
+    Mapping read(List<String> paths, ReadContext surroundings, Place referrer, List<String> includeChain) {
         Mapping model = Mapping.empty(new Place(paths.getFirst(), 1, 1));
         for (String path : paths) {
-            if (++files > MOST_FILES) {
-                findings.addError(asker, KeyPath.of("include"), "more than %,d files are included".formatted(MOST_FILES));
+            if (++fileCount > FILES_MAX) {
+                findings.addError(referrer, KeyPath.of("include"), "more than %,d files are included".formatted(FILES_MAX));
                 return model;
             }
-            Document document = readLongForm(path, surroundings, asker);
+            Document document = readLongForm(path, surroundings, referrer);
             Mapping extended = ExtendsResolver.resolve(
                     path,
                     document,
-                    other -> readLongForm(other, surroundings.withDirectory(ReadContext.parentOf(other)), asker),
+                    other -> readLongForm(other, surroundings.withDirectory(ReadContext.parentOf(other)), referrer),
                     findings,
                     growth);
-            List<String> chain = new ArrayList<>(above);
+            List<String> chain = new ArrayList<>(includeChain);
             chain.add(path);
             Mapping whole = resolveIncludes(extended, surroundings, chain);
             Mapping earlier = document.applyResets(model, List.of());
@@ -95,10 +95,10 @@ final class ProjectLoader {
     }
 
     /// Merges all documents of a file, in the long form of each key.
-    private Document readLongForm(String path, ReadContext surroundings, Place asker) {
+    private Document readLongForm(String path, ReadContext surroundings, Place referrer) {
         Mapping all = Mapping.empty(new Place(path, 1, 1));
-        List<List<String>> forgets = new ArrayList<>();
-        for (Document document : rawDocuments(path, asker, KeyPath.of())) {
+        List<List<String>> resetPaths = new ArrayList<>();
+        for (Document document : rawDocuments(path, referrer, KeyPath.of())) {
             Tree replaced = DockerServices.dropComments(
                     new Substitution(surroundings, findings)
                             .interpolate(DockerServices.rewriteNumbers(document.tree(), surroundings), KeyPath.of()),
@@ -110,9 +110,9 @@ final class ProjectLoader {
             if (written instanceof Mapping mapping) {
                 all = merge(document.applyResets(all, List.of()), mapping);
             }
-            forgets.addAll(document.resetPaths());
+            resetPaths.addAll(document.resetPaths());
         }
-        return new Document(all, forgets);
+        return new Document(all, resetPaths);
     }
 
     private Mapping resolveIncludes(Mapping file, ReadContext surroundings, List<String> chain) {
@@ -157,7 +157,7 @@ final class ProjectLoader {
             return Mapping.empty(place);
         }
         boolean isCircle = chain.contains(paths.getFirst());
-        if (isCircle || chain.size() > DEEPEST) {
+        if (isCircle || chain.size() > INCLUDE_DEPTH_MAX) {
             String message = isCircle ? "files include each other: %s -> %s" : "includes are nested too deep: %s -> %s";
             findings.addError(place, trail, message.formatted(String.join(" -> ", chain), paths.getFirst()));
             return Mapping.empty(place);
@@ -171,14 +171,14 @@ final class ProjectLoader {
                 .filter(file -> !file.equals("/dev/null"))
                 .toList();
         ReadContext inner = texts.loadEnvironmentFiles(existing, surroundings.withDirectory(directory), place, trail);
-        inner.environment().forEach(variables::putIfAbsent);
+        inner.environment().forEach(includedVariables::putIfAbsent);
         IncludeKey inclusion = new IncludeKey(paths, inner);
-        Mapping known = included.get(inclusion);
+        Mapping known = includeCache.get(inclusion);
         if (known != null) {
             return known;
         }
         Mapping read = read(paths, inner, place, chain);
-        included.put(inclusion, read);
+        includeCache.put(inclusion, read);
         return read;
     }
 

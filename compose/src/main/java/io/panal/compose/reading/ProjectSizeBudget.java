@@ -13,24 +13,24 @@ import java.util.regex.Pattern;
 /// A few lines can stand for gigabytes: through aliases, variables, `extends`, `env_file` and ranges of ports. So each
 /// step asks here before it writes something out. The size is in characters; each value and each word adds some.
 final class ProjectSizeBudget {
-    private static final int VALUE = 16;
-    private static final int WORD = 8;
-    private static final int PORT = 8 * VALUE;
-    private static final Pattern RANGE = Pattern.compile("([0-9]{1,5})-0*([0-9]{1,5})");
+    private static final int COST_PER_VALUE = 16;
+    private static final int COST_PER_WORD = 8;
+    private static final int COST_PER_PORT = 8 * COST_PER_VALUE;
+    private static final Pattern PORT_RANGE = Pattern.compile("([0-9]{1,5})-0*([0-9]{1,5})");
 
     private final Diagnostics findings;
     private final boolean isLimited;
-    private long left;
+    private long remaining;
 
-    /// @param largest [Long#MAX_VALUE] for no limit
-    ProjectSizeBudget(long largest, Diagnostics findings) {
+    /// @param maxSize [Long#MAX_VALUE] for no limit
+    ProjectSizeBudget(long maxSize, Diagnostics findings) {
         this.findings = findings;
-        this.isLimited = largest < Long.MAX_VALUE;
-        this.left = largest;
+        this.isLimited = maxSize < Long.MAX_VALUE;
+        this.remaining = maxSize;
     }
 
     private boolean isExceeded() {
-        return left < 0;
+        return remaining < 0;
     }
 
     /// Adds a tree to the size, and reports the problem if it is the first that does not fit.
@@ -45,9 +45,9 @@ final class ProjectSizeBudget {
         if (isExceeded()) {
             return;
         }
-        charge(VALUE, tree.place());
+        charge(COST_PER_VALUE, tree.place());
         switch (tree) {
-            case Scalar scalar -> charge(costOf(scalar.text()) + (isPort ? PORT * widestPortRange(scalar.text()) : 0), tree.place());
+            case Scalar scalar -> charge(costOf(scalar.text()) + (isPort ? COST_PER_PORT * widestPortRange(scalar.text()) : 0), tree.place());
             case Sequence sequence -> sequence.items().forEach(item -> charge(item, isPort));
             case Mapping mapping ->
                 mapping.entries().forEach((key, entry) -> {
@@ -59,7 +59,7 @@ final class ProjectSizeBudget {
 
     void charge(long size, Place place) {
         if (!isExceeded()) {
-            left -= size;
+            remaining -= size;
             if (isExceeded()) {
                 findings.addError(
                         place,
@@ -73,12 +73,12 @@ final class ProjectSizeBudget {
     /// A command is split into its words later.
     private static long costOf(String text) {
         return text.length()
-                + WORD * text.chars().filter(Character::isWhitespace).count();
+                + COST_PER_WORD * text.chars().filter(Character::isWhitespace).count();
     }
 
     private static long widestPortRange(String text) {
         long most = 0;
-        for (Matcher range = RANGE.matcher(text); range.find(); ) {
+        for (Matcher range = PORT_RANGE.matcher(text); range.find(); ) {
             most = Math.max(most, Long.parseLong(range.group(2)) - Long.parseLong(range.group(1)));
         }
         return most;

@@ -15,17 +15,17 @@ import java.util.TreeSet;
 
 /// Reads projects.
 public final class Projects {
-    private static final String NAME = "COMPOSE_PROJECT_NAME";
-    private static final List<String> ORDER =
+    private static final String PROJECT_NAME_VARIABLE = "COMPOSE_PROJECT_NAME";
+    private static final List<String> TOP_LEVEL_KEY_ORDER =
             List.of("name", "services", "jobs", "networks", "volumes", "configs", "secrets", "models");
 
     private final Request request;
     private final Diagnostics findings = new Diagnostics();
     private final TextFileReader texts;
-    private final ProjectSizeBudget growth;
+    private final ProjectSizeBudget sizeBudget;
 
-    private Projects(Request request, FileSource files, long largest) {
-        this.growth = new ProjectSizeBudget(largest, findings);
+    private Projects(Request request, FileSource files, long maxSize) {
+        this.sizeBudget = new ProjectSizeBudget(maxSize, findings);
         this.request = request;
         this.texts = new TextFileReader(files, findings);
     }
@@ -51,19 +51,19 @@ public final class Projects {
         return read(request, files, Long.MAX_VALUE);
     }
 
-    /// @param largest roughly the most characters that all steps together may write out
-    public static ReadResult read(Request request, FileSource files, long largest) {
-        Projects projects = new Projects(request, files, largest);
-        Optional<ReadResult> response = projects.read();
+    /// @param maxSize roughly the most characters that all steps together may write out
+    public static ReadResult read(Request request, FileSource files, long maxSize) {
+        Projects projects = new Projects(request, files, maxSize);
+        Optional<ReadResult> result = projects.read();
         return projects.findings.hasProblems()
                 ? new ReadResult.Refused(projects.findings.problems())
-                : response.orElseThrow(() -> new IllegalStateException("neither project nor problem: " + request));
+                : result.orElseThrow(() -> new IllegalStateException("neither project nor problem: " + request));
     }
 
     /// Returns the paths of the keys whose values differ between two projects, without the user's `x-` sections.
     public static List<String> differingKeys(Mapping one, Mapping other) {
         List<String> paths = new ArrayList<>();
-        ORDER.forEach(section -> addDifferingKeys(one.mappingAt(section), other.mappingAt(section), KeyPath.of(section), paths));
+        TOP_LEVEL_KEY_ORDER.forEach(section -> addDifferingKeys(one.mappingAt(section), other.mappingAt(section), KeyPath.of(section), paths));
         return paths;
     }
 
@@ -88,12 +88,12 @@ public final class Projects {
         }
         ReadContext surroundings = selection.surroundings();
         Profiles profiles = new Profiles(activeProfiles(surroundings));
-        ProjectLoader models = new ProjectLoader(texts, findings, growth, new ServiceFiles(texts, findings, growth, profiles));
+        ProjectLoader models = new ProjectLoader(texts, findings, sizeBudget, new ServiceFiles(texts, findings, sizeBudget, profiles));
         String name = resolveProjectName(selection, models);
-        ReadContext named = surroundings.withProjectName(NAME, name);
+        ReadContext named = surroundings.withProjectName(PROJECT_NAME_VARIABLE, name);
         Place start = new Place(selection.files().getFirst(), 1, 1);
         Mapping model = models.read(selection.files(), named, start, List.of());
-        if (findings.hasProblems() || !growth.tryCharge(model)) {
+        if (findings.hasProblems() || !sizeBudget.tryCharge(model)) {
             return Optional.empty();
         }
         Mapping project = withNameAndSortedKeys(new ImpliedParts(name).addTo(profiles.removeDisabled(model)), Scalar.ofString(start, name));
@@ -113,7 +113,7 @@ public final class Projects {
             Mapping object = objects.mappingAt(key);
             object.text("environment")
                     .map(environment::get)
-                    .ifPresent(text -> growth.charge(text.length(), object.place()));
+                    .ifPresent(text -> sizeBudget.charge(text.length(), object.place()));
         }
     }
 
@@ -132,7 +132,7 @@ public final class Projects {
         ReadContext surroundings = selection.surroundings();
         String directory = surroundings.directory();
         String name = request.name()
-                .or(() -> surroundings.variable(NAME).filter(each -> !each.isEmpty()))
+                .or(() -> surroundings.variable(PROJECT_NAME_VARIABLE).filter(value -> !value.isEmpty()))
                 .or(() -> nameInFiles(selection, models).map(Projects::normalizeName))
                 .orElseGet(() -> normalizeName(directory.substring(directory.lastIndexOf('/') + 1)));
         if (!name.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]*")) {
@@ -166,7 +166,7 @@ public final class Projects {
     private static Mapping withNameAndSortedKeys(Mapping project, Scalar name) {
         Mapping all = project.without("version").with("name", name);
         SequencedMap<String, Mapping.Entry> ordered = new LinkedHashMap<>();
-        for (String key : ORDER) {
+        for (String key : TOP_LEVEL_KEY_ORDER) {
             Optional.ofNullable(all.entries().get(key)).ifPresent(entry -> ordered.put(key, entry));
         }
         all.entries().forEach(ordered::putIfAbsent);

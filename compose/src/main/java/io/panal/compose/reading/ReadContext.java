@@ -43,14 +43,14 @@ record ReadContext(String directory, SequencedMap<String, String> environment, S
     }
 
     /// Converts a path to an absolute one. Addresses with `://` stay as they are.
-    String resolvePath(String written) {
-        if (written.contains("://")) {
-            return written;
+    String resolvePath(String path) {
+        if (path.contains("://")) {
+            return path;
         }
-        if (written.equals("~") || written.startsWith("~/")) {
-            return normalizePath(variable("HOME").orElse("/") + written.substring(1));
+        if (path.equals("~") || path.startsWith("~/")) {
+            return normalizePath(variable("HOME").orElse("/") + path.substring(1));
         }
-        return written.startsWith("/") ? normalizePath(written) : normalizePath(directory + "/" + written);
+        return path.startsWith("/") ? normalizePath(path) : normalizePath(directory + "/" + path);
     }
 
     /// The directory of a file.

@@ -13,13 +13,13 @@ import java.util.SequencedMap;
 /// Reports names that services use but the project does not define.
 final class ReferenceChecks {
     private final Mapping project;
-    private final Mapping everything;
+    private final Mapping unfilteredProject;
     private final Diagnostics findings;
 
-    /// @param everything the project including the services whose profiles are not selected
-    ReferenceChecks(Mapping project, Mapping everything, Diagnostics findings) {
+    /// @param unfilteredProject the project including the services whose profiles are not selected
+    ReferenceChecks(Mapping project, Mapping unfilteredProject, Diagnostics findings) {
         this.project = project;
-        this.everything = everything;
+        this.unfilteredProject = unfilteredProject;
         this.findings = findings;
     }
 
@@ -44,8 +44,8 @@ final class ReferenceChecks {
     private void checkDependencies(Mapping service, KeyPath trail) {
         Mapping dependencies = service.mappingAt("depends_on");
         dependencies.entries().forEach((name, entry) -> {
-            boolean isOutside = everything.mappingAt("services").at(name).isEmpty()
-                    && everything.mappingAt("jobs").at(name).isEmpty();
+            boolean isOutside = unfilteredProject.mappingAt("services").at(name).isEmpty()
+                    && unfilteredProject.mappingAt("jobs").at(name).isEmpty();
             boolean isPlain = dependencies.mappingAt(name).text("condition").equals(Optional.of("service_started"));
             if (!isOutside || !isPlain) {
                 requireDefined(name, "services", entry.place(), trail.at("depends_on").at(name));
@@ -97,7 +97,7 @@ final class ReferenceChecks {
         if (objects.at(name).isPresent()) {
             return;
         }
-        List<Tree> profiles = everything.mappingAt(kind).mappingAt(name).items("profiles");
+        List<Tree> profiles = unfilteredProject.mappingAt(kind).mappingAt(name).items("profiles");
         if (!profiles.isEmpty() && profiles.getFirst() instanceof Scalar profile) {
             findings.addError(place, trail, "`%s` is only included with `--profile %s`".formatted(name, profile.text()));
             return;

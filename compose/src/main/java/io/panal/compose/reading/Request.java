@@ -44,7 +44,7 @@ public record Request(
         environment = Collections.unmodifiableSequencedMap(new TreeMap<>(environment));
     }
 
-    public Request withRules(Set<DockerRule> next) {
-        return new Request(directory, files, environmentFiles, profiles, name, environment, next);
+    public Request withRules(Set<DockerRule> newRules) {
+        return new Request(directory, files, environmentFiles, profiles, name, environment, newRules);
     }
 }

@@ -13,11 +13,11 @@ import java.util.SequencedMap;
 final class ServiceFiles {
     private final TextFileReader texts;
     private final Diagnostics findings;
-    private final ProjectSizeBudget growth;
+    private final ProjectSizeBudget sizeBudget;
     private final Profiles profiles;
 
-    ServiceFiles(TextFileReader texts, Diagnostics findings, ProjectSizeBudget growth, Profiles profiles) {
-        this.growth = growth;
+    ServiceFiles(TextFileReader texts, Diagnostics findings, ProjectSizeBudget sizeBudget, Profiles profiles) {
+        this.sizeBudget = sizeBudget;
         this.texts = texts;
         this.findings = findings;
         this.profiles = profiles;
@@ -51,14 +51,14 @@ final class ServiceFiles {
             if (item instanceof Scalar path) {
                 // Labels do not get values from the environment.
                 texts.read(path.text(), path.place(), trail.at("label_file"))
-                        .filter(text -> growth.tryCharge(Scalar.ofString(path.place(), text)))
+                        .filter(text -> sizeBudget.tryCharge(Scalar.ofString(path.place(), text)))
                         .ifPresent(text ->
                                 new EnvironmentFile(path.text(), text, _ -> Optional.empty(), findings).addTo(labels));
             }
         }
         Mapping read = withDefaultEntries(withDefaultEntries(Mapping.empty(service.place()), "environment", variables), "labels", labels);
         Mapping resolved = service.without("env_file").without("label_file");
-        return growth.tryCharge(read) ? withDefaultEntries(withDefaultEntries(resolved, "environment", variables), "labels", labels) : resolved;
+        return sizeBudget.tryCharge(read) ? withDefaultEntries(withDefaultEntries(resolved, "environment", variables), "labels", labels) : resolved;
     }
 
     private void loadEnvFile(Mapping file, SequencedMap<String, String> variables, ReadContext surroundings, KeyPath trail) {
@@ -69,7 +69,7 @@ final class ServiceFiles {
         }
         boolean isKept = file.text(SopsFormat.KEY).equals(Optional.of(SopsFormat.KEEP));
         Optional<EnvironmentFile> read = texts.readAsStored(path, file.place(), trail)
-                .filter(text -> growth.tryCharge(Scalar.ofString(file.place(), text)))
+                .filter(text -> sizeBudget.tryCharge(Scalar.ofString(file.place(), text)))
                 .flatMap(text -> isKept
                         ? Optional.of(new EnvironmentFile(path, text, surroundings::variable, findings))
                         : texts.openEnvironmentFile(new TextFileReader.RawFile(path, text, file.place(), trail), surroundings));
@@ -79,17 +79,17 @@ final class ServiceFiles {
         if (isLiteral || file.text("format").isPresent()) {
             read.ifPresent(raw -> raw.addRawTo(variables));
         } else {
-            read.ifPresent(each -> each.addTo(variables));
+            read.ifPresent(parser -> parser.addTo(variables));
         }
     }
 
-    private static Mapping withDefaultEntries(Mapping service, String key, SequencedMap<String, String> texts) {
-        if (texts.isEmpty()) {
+    private static Mapping withDefaultEntries(Mapping service, String key, SequencedMap<String, String> defaults) {
+        if (defaults.isEmpty()) {
             return service;
         }
         Place place = service.place();
         SequencedMap<String, Mapping.Entry> all = new LinkedHashMap<>();
-        texts.forEach((name, text) -> all.put(name, new Mapping.Entry(place, Scalar.ofString(place, text))));
+        defaults.forEach((name, text) -> all.put(name, new Mapping.Entry(place, Scalar.ofString(place, text))));
         all.putAll(service.mappingAt(key).entries());
         return service.with(key, new Mapping(place, all));
     }

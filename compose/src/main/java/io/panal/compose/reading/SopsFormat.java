@@ -21,12 +21,12 @@ public enum SopsFormat {
     /// Ends a refusal.
     public static final String HOW_TO_KEEP = "if the container decrypts it, add `x-sops: keep` beside its path";
 
-    private static final String CIPHERTEXT = "ENC[AES256_GCM,data:";
+    private static final String CIPHERTEXT_PREFIX = "ENC[AES256_GCM,data:";
 
     /// @return empty if sops has not encrypted this content
     public static Optional<SopsFormat> of(byte[] content) {
         String text = new String(content, StandardCharsets.ISO_8859_1);
-        if (!text.contains(CIPHERTEXT)) {
+        if (!text.contains(CIPHERTEXT_PREFIX)) {
             return Optional.empty();
         }
         if (containsPattern(text, "\\A\\s*+\\{") && containsPattern(text, "\"sops\"\\s*+:\\s*+\\{")) {
@@ -40,7 +40,7 @@ public enum SopsFormat {
             return Optional.of(INI);
         }
         // Any variable counts, so that a file which has lost its last lines does not pass as plain text.
-        return containsPattern(text, "^[\\w.-]++=" + Pattern.quote(CIPHERTEXT)) ? Optional.of(DOTENV) : Optional.empty();
+        return containsPattern(text, "^[\\w.-]++=" + Pattern.quote(CIPHERTEXT_PREFIX)) ? Optional.of(DOTENV) : Optional.empty();
     }
 
     /// The value of sops's `--input-type`.

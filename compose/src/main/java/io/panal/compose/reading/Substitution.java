@@ -16,12 +16,12 @@ import java.util.Set;
 /// Replaces variables in the values of a tree, but not in its keys.
 final class Substitution {
     /// The most characters in all replaced texts of a file together.
-    private static final long LONGEST = 32 << 20;
+    private static final long TOTAL_LENGTH_MAX = 32 << 20;
 
     private final ReadContext surroundings;
     private final Diagnostics findings;
-    private final Set<String> missing = new LinkedHashSet<>();
-    private long length;
+    private final Set<String> reportedUnsetVariables = new LinkedHashSet<>();
+    private long totalLength;
 
     Substitution(ReadContext surroundings, Diagnostics findings) {
         this.surroundings = surroundings;
@@ -67,7 +67,7 @@ final class Substitution {
     }
 
     private Scalar interpolate(Scalar scalar, KeyPath trail) {
-        if (length > LONGEST) {
+        if (totalLength > TOTAL_LENGTH_MAX) {
             return scalar;
         }
         Variables.Source source = variableSource(scalar.place(), trail);
@@ -76,8 +76,8 @@ final class Substitution {
                 : Variables.interpolate(scalar.text(), source);
         return switch (outcome) {
             case Variables.Outcome.Text(String text) -> {
-                length += text.length();
-                if (length > LONGEST) {
+                totalLength += text.length();
+                if (totalLength > TOTAL_LENGTH_MAX) {
                     findings.addError(
                             scalar.place(), trail, "the file's values are too long after variables are replaced");
                 }
@@ -99,7 +99,7 @@ final class Substitution {
 
             @Override
             public void onMissing(String name) {
-                if (missing.add(name)) {
+                if (reportedUnsetVariables.add(name)) {
                     findings.addWarning(place, trail, "the variable `%s` is not set; it counts as empty".formatted(name));
                 }
             }

@@ -32,17 +32,17 @@ final class TextFileReader {
     }
 
     boolean isEncrypted(String path) {
-        return files.read(path, FileSource.LONGEST_BYTES) instanceof FileSource.Result.Content(byte[] bytes)
+        return files.read(path, FileSource.FILE_BYTES_MAX) instanceof FileSource.Result.Content(byte[] bytes)
                 && SopsFormat.of(bytes).isPresent();
     }
 
     /// Adds the variables of environment files. Later files override earlier ones, and existing variables override
     /// all of them.
-    ReadContext loadEnvironmentFiles(List<String> environmentFiles, ReadContext surroundings, Place asker, KeyPath trail) {
+    ReadContext loadEnvironmentFiles(List<String> environmentFiles, ReadContext surroundings, Place referrer, KeyPath trail) {
         SequencedMap<String, String> variables = new LinkedHashMap<>();
         for (String file : environmentFiles) {
-            readAsStored(file, asker, trail)
-                    .flatMap(text -> openEnvironmentFile(new RawFile(file, text, asker, trail), surroundings))
+            readAsStored(file, referrer, trail)
+                    .flatMap(text -> openEnvironmentFile(new RawFile(file, text, referrer, trail), surroundings))
                     .ifPresent(read -> read.addTo(variables));
         }
         return surroundings.withDefaultVariables(variables);
@@ -75,13 +75,13 @@ final class TextFileReader {
 
     /// Refuses an encrypted file: sops drops `!override` and `!reset` from a compose file.
     ///
-    /// @param asker where the file is named
-    Optional<String> read(String path, Place asker, KeyPath trail) {
-        Optional<String> text = readAsStored(path, asker, trail);
+    /// @param referrer where the file is named
+    Optional<String> read(String path, Place referrer, KeyPath trail) {
+        Optional<String> text = readAsStored(path, referrer, trail);
         if (text.isPresent()
                 && SopsFormat.of(text.get().getBytes(StandardCharsets.UTF_8)).isPresent()) {
             return reportError(
-                    asker,
+                    referrer,
                     trail,
                     "`%s` is encrypted with sops: keep it plain, and move its passwords to an encrypted secret, `env_file` or `.env`"
                             .formatted(path));
@@ -89,30 +89,30 @@ final class TextFileReader {
         return text;
     }
 
-    Optional<String> readAsStored(String path, Place asker, KeyPath trail) {
+    Optional<String> readAsStored(String path, Place referrer, KeyPath trail) {
         if (path.contains("://")) {
-            return reportError(asker, trail, "`%s` is not on this machine; fetch it first".formatted(path));
+            return reportError(referrer, trail, "`%s` is not on this machine; fetch it first".formatted(path));
         }
-        return textOrReportError(path, files.read(path, FileSource.LONGEST_BYTES), asker, trail);
+        return textOrReportError(path, files.read(path, FileSource.FILE_BYTES_MAX), referrer, trail);
     }
 
-    private Optional<String> textOrReportError(String path, FileSource.Result found, Place asker, KeyPath trail) {
-        return switch (found) {
-            case FileSource.Result.Content(byte[] bytes) -> decodeUtf8(path, bytes, asker, trail);
-            case FileSource.Result.Missing _ -> reportError(asker, trail, "there is no file `%s`".formatted(path));
+    private Optional<String> textOrReportError(String path, FileSource.Result result, Place referrer, KeyPath trail) {
+        return switch (result) {
+            case FileSource.Result.Content(byte[] bytes) -> decodeUtf8(path, bytes, referrer, trail);
+            case FileSource.Result.Missing _ -> reportError(referrer, trail, "there is no file `%s`".formatted(path));
             case FileSource.Result.TooLong(long bytes) ->
                 reportError(
-                        asker,
+                        referrer,
                         trail,
                         "`%s` has %,d MB; the limit is %d MB"
                                 .formatted(
-                                        path, bytes / BYTES_IN_MEGABYTE, FileSource.LONGEST_BYTES / BYTES_IN_MEGABYTE));
+                                        path, bytes / BYTES_IN_MEGABYTE, FileSource.FILE_BYTES_MAX / BYTES_IN_MEGABYTE));
             case FileSource.Result.Unreadable(String reason) ->
-                reportError(asker, trail, "could not read `%s`: %s".formatted(path, reason));
+                reportError(referrer, trail, "could not read `%s`: %s".formatted(path, reason));
         };
     }
 
-    private Optional<String> decodeUtf8(String path, byte[] bytes, Place asker, KeyPath trail) {
+    private Optional<String> decodeUtf8(String path, byte[] bytes, Place referrer, KeyPath trail) {
         try {
             String text = StandardCharsets.UTF_8
                     .newDecoder()
@@ -120,12 +120,12 @@ final class TextFileReader {
                     .toString();
             return Optional.of(text.startsWith("\uFEFF") ? text.substring(1) : text);
         } catch (CharacterCodingException _) {
-            return reportError(asker, trail, "`%s` is not a text in UTF-8".formatted(path));
+            return reportError(referrer, trail, "`%s` is not a text in UTF-8".formatted(path));
         }
     }
 
-    private Optional<String> reportError(Place asker, KeyPath trail, String message) {
-        findings.addError(asker, trail, message);
+    private Optional<String> reportError(Place referrer, KeyPath trail, String message) {
+        findings.addError(referrer, trail, message);
         return Optional.empty();
     }
 }

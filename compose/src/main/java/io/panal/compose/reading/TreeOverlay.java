@@ -57,7 +57,7 @@ final class TreeOverlay {
         List<Tree> items = new ArrayList<>(first.items());
         for (Tree item : second.items()) {
             if (joining instanceof KeyShape.MergeRule.ByKeys
-                    || items.stream().noneMatch(each -> hasSameContent(each, item))) {
+                    || items.stream().noneMatch(existing -> hasSameContent(existing, item))) {
                 items.add(item);
             }
         }

@@ -13,9 +13,9 @@ import java.util.Optional;
 /// `b` and `why` may contain variables themselves.
 final class Variables {
     /// The most characters in a replaced text. Only an attack needs more.
-    static final int LONGEST = 1 << 20;
+    static final int RESULT_LENGTH_MAX = 1 << 20;
 
-    private static final int DEEPEST = 40;
+    private static final int NESTING_DEPTH_MAX = 40;
 
     /// Provides the values.
     interface Source {
@@ -59,65 +59,65 @@ final class Variables {
     }
 
     private String interpolate(String text, int depth) throws Failure {
-        if (depth > DEEPEST) {
-            throw new Failure("variables are nested deeper than %d levels".formatted(DEEPEST));
+        if (depth > NESTING_DEPTH_MAX) {
+            throw new Failure("variables are nested deeper than %d levels".formatted(NESTING_DEPTH_MAX));
         }
-        StringBuilder replaced = new StringBuilder();
+        StringBuilder result = new StringBuilder();
         int at = 0;
         while (at < text.length()) {
             int dollar = text.indexOf('$', at);
             if (dollar < 0 || dollar == text.length() - 1) {
                 break;
             }
-            replaced.append(text, at, dollar);
+            result.append(text, at, dollar);
             char next = text.charAt(dollar + 1);
             int nameEnd = nameEnd(text, dollar + 1);
             if (next == '{') {
                 at = indexAfterClosingBrace(text, dollar + 2);
-                replaced.append(evaluateBraceExpression(text.substring(dollar + 2, at - 1), depth));
+                result.append(evaluateBraceExpression(text.substring(dollar + 2, at - 1), depth));
             } else if (nameEnd > dollar + 1) {
                 at = nameEnd;
-                replaced.append(valueOrEmpty(text.substring(dollar + 1, nameEnd)));
+                result.append(valueOrEmpty(text.substring(dollar + 1, nameEnd)));
             } else {
                 // A dollar sign before any other character stays, and two become one.
                 at = next == '$' ? dollar + 2 : dollar + 1;
-                replaced.append('$');
+                result.append('$');
             }
-            if (replaced.length() > LONGEST) {
-                throw new Failure("has more than %,d characters after variables are replaced".formatted(LONGEST));
+            if (result.length() > RESULT_LENGTH_MAX) {
+                throw new Failure("has more than %,d characters after variables are replaced".formatted(RESULT_LENGTH_MAX));
             }
         }
-        return replaced.append(text, at, text.length()).toString();
+        return result.append(text, at, text.length()).toString();
     }
 
-    private String evaluateBraceExpression(String inside, int depth) throws Failure {
-        int end = nameEnd(inside, 0);
-        String name = inside.substring(0, end);
+    private String evaluateBraceExpression(String expression, int depth) throws Failure {
+        int end = nameEnd(expression, 0);
+        String name = expression.substring(0, end);
         if (end == 0) {
-            throw notAVariable(inside);
+            throw notAVariable(expression);
         }
-        if (end == inside.length()) {
+        if (end == expression.length()) {
             return valueOrEmpty(name);
         }
-        boolean alsoEmpty = inside.charAt(end) == ':';
+        boolean alsoEmpty = expression.charAt(end) == ':';
         int operator = alsoEmpty ? end + 1 : end;
-        if (operator >= inside.length()) {
-            throw notAVariable(inside);
+        if (operator >= expression.length()) {
+            throw notAVariable(expression);
         }
-        Optional<String> value = source.value(name).filter(each -> !alsoEmpty || !each.isEmpty());
-        String other = inside.substring(operator + 1);
-        return switch (inside.charAt(operator)) {
-            case '-' -> value.isPresent() ? value.get() : interpolate(other, depth + 1);
-            case '+' -> value.isPresent() ? interpolate(other, depth + 1) : "";
+        Optional<String> value = source.value(name).filter(text -> !alsoEmpty || !text.isEmpty());
+        String operand = expression.substring(operator + 1);
+        return switch (expression.charAt(operator)) {
+            case '-' -> value.isPresent() ? value.get() : interpolate(operand, depth + 1);
+            case '+' -> value.isPresent() ? interpolate(operand, depth + 1) : "";
             case '?' -> {
                 if (value.isEmpty()) {
-                    String reason = interpolate(other, depth + 1);
+                    String reason = interpolate(operand, depth + 1);
                     throw new Failure(
                             "needs the variable `%s`%s".formatted(name, reason.isEmpty() ? "" : ": " + reason));
                 }
                 yield value.get();
             }
-            default -> throw notAVariable(inside);
+            default -> throw notAVariable(expression);
         };
     }
 
@@ -133,8 +133,8 @@ final class Variables {
     private static int indexAfterClosingBrace(String text, int from) throws Failure {
         int open = 1;
         for (int i = from; i < text.length(); i++) {
-            char each = text.charAt(i);
-            open += each == '{' ? 1 : each == '}' ? -1 : 0;
+            char character = text.charAt(i);
+            open += character == '{' ? 1 : character == '}' ? -1 : 0;
             if (open == 0) {
                 return i + 1;
             }
@@ -150,9 +150,9 @@ final class Variables {
         return end;
     }
 
-    private static boolean isNameCharacter(char each, boolean isFirst) {
-        boolean isLetter = (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z') || each == '_';
-        return isLetter || (!isFirst && each >= '0' && each <= '9');
+    private static boolean isNameCharacter(char character, boolean isFirst) {
+        boolean isLetter = (character >= 'a' && character <= 'z') || (character >= 'A' && character <= 'Z') || character == '_';
+        return isLetter || (!isFirst && character >= '0' && character <= '9');
     }
 
     private static Failure notAVariable(String inside) {

@@ -30,14 +30,14 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 /// values are counted each time.
 final class YamlDocuments {
     /// The most values in a file, with aliases expanded.
-    static final int MOST_VALUES = 250_000;
+    static final int VALUES_MAX = 250_000;
 
-    private static final int DEEPEST = 60;
+    private static final int NESTING_DEPTH_MAX = 60;
 
-    private static final int SMALLEST_BUFFER = 1024;
+    private static final int BUFFER_SIZE_MIN = 1024;
 
     /// Marks exceptions of this class, to distinguish them from the parser's.
-    private static final String LIMIT = "limit";
+    private static final String OWN_ERROR_CONTEXT = "limit";
 
     /// A value and its properties.
     ///
@@ -59,7 +59,7 @@ final class YamlDocuments {
                 .setLabel(file)
                 .setCodePointLimit(Integer.MAX_VALUE)
                 // The parser copies long texts once for each buffer, so large files need a large buffer.
-                .setBufferSize(SMALLEST_BUFFER + text.length() / 16)
+                .setBufferSize(BUFFER_SIZE_MIN + text.length() / 16)
                 .build();
         this.events = new Parse(settings).parseString(text).iterator();
     }
@@ -71,7 +71,7 @@ final class YamlDocuments {
         } catch (MarkedYamlEngineException exception) {
             Place place =
                     exception.getProblemMark().map(mark -> place(file, mark)).orElse(new Place(file, 1, 1));
-            boolean isLimit = LIMIT.equals(exception.getContext());
+            boolean isLimit = OWN_ERROR_CONTEXT.equals(exception.getContext());
             String hint = "while scanning an alias".equals(exception.getContext())
                     ? "; a value that begins with `*` needs quotes"
                     : "";
@@ -109,13 +109,13 @@ final class YamlDocuments {
             }
             return anchored;
         }
-        if (++depth > DEEPEST) {
-            throw failure(event, "values are nested deeper than %d levels".formatted(DEEPEST));
+        if (++depth > NESTING_DEPTH_MAX) {
+            throw failure(event, "values are nested deeper than %d levels".formatted(NESTING_DEPTH_MAX));
         }
         ParsedNode part = event instanceof ScalarEvent scalar ? parseScalar(scalar) : parseCollection((CollectionStartEvent) event);
         depth--;
-        if (part.valueCount() > MOST_VALUES) {
-            throw failure(event, "there are more than %,d values, with aliases written out".formatted(MOST_VALUES));
+        if (part.valueCount() > VALUES_MAX) {
+            throw failure(event, "there are more than %,d values, with aliases written out".formatted(VALUES_MAX));
         }
         if (event instanceof NodeEvent node) {
             node.getAnchor().ifPresent(anchor -> anchors.put(anchor.getValue(), part));
@@ -157,7 +157,7 @@ final class YamlDocuments {
     private ParsedNode parseMapping(Event start) {
         SequencedMap<String, Mapping.Entry> entries = new LinkedHashMap<>();
         SequencedMap<String, Mapping.Entry> inherited = new LinkedHashMap<>();
-        List<List<String>> forgets = new ArrayList<>();
+        List<List<String>> resetPaths = new ArrayList<>();
         long values = 1;
         for (Event event = events.next(); event.getEventId() != Event.ID.MappingEnd; event = events.next()) {
             Place place = place(event);
@@ -168,7 +168,7 @@ final class YamlDocuments {
             values += value.valueCount();
             if (key.text().equals("<<") && key.form() == Scalar.Form.PLAIN) {
                 applyMergeKey(value.tree(), inherited);
-                forgets.addAll(value.resetPaths());
+                resetPaths.addAll(value.resetPaths());
                 continue;
             }
             if (entries.containsKey(key.text())) {
@@ -176,16 +176,16 @@ final class YamlDocuments {
                 findings.addError(
                         place, KeyPath.of(), "the key `%s` already exists in line %d".formatted(key.text(), first));
             }
-            value.resetPaths().forEach(below -> forgets.add(prependKey(key.text(), below)));
+            value.resetPaths().forEach(below -> resetPaths.add(prependKey(key.text(), below)));
             if (!value.mergeTag().isEmpty()) {
-                forgets.add(List.of(key.text()));
+                resetPaths.add(List.of(key.text()));
             }
             if (!value.mergeTag().equals("!reset")) {
                 entries.put(key.text(), new Mapping.Entry(place, value.tree()));
             }
         }
         inherited.forEach(entries::putIfAbsent);
-        return new ParsedNode(new Mapping(place(start), entries), values, forgets, "");
+        return new ParsedNode(new Mapping(place(start), entries), values, resetPaths, "");
     }
 
     /// Adds the keys of `<<`. If several mappings have a key, the first one counts.
@@ -225,7 +225,7 @@ final class YamlDocuments {
 
     /// Creates an exception of the parser's own type, which ends the reading.
     private static ParserException failure(Event event, String message) {
-        return new ParserException(LIMIT, Optional.empty(), message, event.getStartMark());
+        return new ParserException(OWN_ERROR_CONTEXT, Optional.empty(), message, event.getStartMark());
     }
 
     private Place place(Event event) {

@@ -13,13 +13,13 @@ final class CommandForm {
 
     private CommandForm() {}
 
-    static Optional<Tree> split(Tree typed, Reporter complaint) {
-        if (!(typed instanceof Scalar line) || line.isNull()) {
-            return Optional.of(typed);
+    static Optional<Tree> split(Tree input, Reporter reporter) {
+        if (!(input instanceof Scalar line) || line.isNull()) {
+            return Optional.of(input);
         }
         Optional<List<String>> words = ShellWords.split(line.text());
         if (words.isEmpty()) {
-            complaint.error(line.place(), "has a quote that is not closed");
+            reporter.error(line.place(), "has a quote that is not closed");
         }
         return words.map(all -> new Sequence(
                 line.place(),

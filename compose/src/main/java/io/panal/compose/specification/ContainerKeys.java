@@ -6,9 +6,9 @@ import static io.panal.compose.specification.Shapes.COMMAND;
 import static io.panal.compose.specification.Shapes.COUNT;
 import static io.panal.compose.specification.Shapes.DECIMAL;
 import static io.panal.compose.specification.Shapes.DURATION;
-import static io.panal.compose.specification.Shapes.HOSTS;
+import static io.panal.compose.specification.Shapes.EXTRA_HOSTS;
 import static io.panal.compose.specification.Shapes.INTEGER;
-import static io.panal.compose.specification.Shapes.LIMITS;
+import static io.panal.compose.specification.Shapes.ULIMITS;
 import static io.panal.compose.specification.Shapes.MODE;
 import static io.panal.compose.specification.Shapes.ONE_OR_MORE;
 import static io.panal.compose.specification.Shapes.PAIRS;
@@ -39,15 +39,15 @@ final class ContainerKeys {
                     .keys(),
             Optional.of("driver"));
 
-    private static final KeyShape RATES =
+    private static final KeyShape BLOCK_IO_RATES =
             items(section("blkio_limit", requiredKey("path", TEXT), requiredKey("rate", BYTES)));
 
     private static final KeyShape BLOCK_IO = section(
             "blkio_config",
-            key("device_read_bps", RATES),
-            key("device_read_iops", RATES),
-            key("device_write_bps", RATES),
-            key("device_write_iops", RATES),
+            key("device_read_bps", BLOCK_IO_RATES),
+            key("device_read_iops", BLOCK_IO_RATES),
+            key("device_write_bps", BLOCK_IO_RATES),
+            key("device_write_iops", BLOCK_IO_RATES),
             key("weight", INTEGER),
             key("weight_device", items(section("blkio_weight", requiredKey("path", TEXT), requiredKey("weight", INTEGER)))));
 
@@ -71,7 +71,7 @@ final class ContainerKeys {
             "target");
 
     private static final KeyShape ENVIRONMENT_FILES = new WithShortForm(
-            ShortForms.ONE,
+            ShortForms.SINGLE_ITEM,
             items(new WithShortForm(
                     ShortForms.singleKey("path"),
                     section(
@@ -93,8 +93,8 @@ final class ContainerKeys {
             key("gw_priority", INTEGER),
             key("use_service_name_alias", BOOLEAN));
 
-    private static final KeyShape TMPFS = section("tmpfs", key("size", BYTES), key("mode", MODE));
-    private static final KeyShape IMAGE = section("image", key("subpath", TEXT));
+    private static final KeyShape TMPFS_OPTIONS = section("tmpfs", key("size", BYTES), key("mode", MODE));
+    private static final KeyShape IMAGE_MOUNT_OPTIONS = section("image", key("subpath", TEXT));
     private static final String[] MOUNT_TYPES = {"bind", "volume", "tmpfs", "cluster", "npipe", "image"};
 
     private static final KeyShape VOLUMES = uniqueItems(
@@ -122,8 +122,8 @@ final class ContainerKeys {
                                             key("labels", PAIRS),
                                             key("nocopy", BOOLEAN),
                                             key("subpath", TEXT))),
-                            key("tmpfs", TMPFS),
-                            key("image", IMAGE))),
+                            key("tmpfs", TMPFS_OPTIONS),
+                            key("image", IMAGE_MOUNT_OPTIONS))),
             "target");
 
     /// Like `--mount` of `docker run`; there is no short form.
@@ -151,8 +151,8 @@ final class ContainerKeys {
                                     key("subpath", TEXT),
                                     key("driver", TEXT),
                                     key("driver_opts", new Names(TEXT)))),
-                    key("tmpfs", TMPFS),
-                    key("image", IMAGE)),
+                    key("tmpfs", TMPFS_OPTIONS),
+                    key("image", IMAGE_MOUNT_OPTIONS)),
             "target");
 
     static final Section CONTAINER = section(
@@ -179,7 +179,7 @@ final class ContainerKeys {
             key("dns", ONE_OR_MORE),
             key("dns_opt", TEXTS),
             key("dns_search", ONE_OR_MORE),
-            key("extra_hosts", HOSTS),
+            key("extra_hosts", EXTRA_HOSTS),
             key("user", TEXT),
             key("group_add", TEXTS),
             key("working_dir", TEXT),
@@ -217,7 +217,7 @@ final class ContainerKeys {
             key("device_cgroup_rules", TEXTS),
             key("gpus", new WithShortForm(ShortForms.GPUS, items(DEVICE_REQUEST))),
             key("sysctls", PAIRS),
-            key("ulimits", LIMITS),
+            key("ulimits", ULIMITS),
             key("shm_size", BYTES),
             key("storage_opt", new Names(TEXT)),
             key("ipc", TEXT),
@@ -248,14 +248,14 @@ final class ContainerKeys {
     private ContainerKeys() {}
 
     /// Configs or secrets as files in a container.
-    static KeyShape fileReferences(String target) {
+    static KeyShape fileReferences(String defaultTarget) {
         return uniqueItems(
                 new WithShortForm(
                         ShortForms.singleKey("source"),
                         section(
                                 "file of a container",
                                 requiredKey("source", TEXT),
-                                key("target", TEXT, target),
+                                key("target", TEXT, defaultTarget),
                                 key("uid", TEXT),
                                 key("gid", TEXT),
                                 key("mode", MODE))),

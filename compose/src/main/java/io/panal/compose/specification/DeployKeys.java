@@ -45,7 +45,7 @@ final class DeployKeys {
             key("preferences", items(section("preference", key("spread", TEXT)))),
             key("max_replicas_per_node", INTEGER));
 
-    private static final KeyShape CONDITION =
+    private static final KeyShape RESTART_CONDITION =
             new KeyShape.WithShortForm(new ShortForm("any", DeployKeys::normalizeRestartCondition), oneOf("none", "on-failure", "any"));
 
     static final Section DEPLOY = section(
@@ -61,7 +61,7 @@ final class DeployKeys {
                     "restart_policy",
                     section(
                             "restart_policy",
-                            key("condition", CONDITION),
+                            key("condition", RESTART_CONDITION),
                             key("delay", DURATION),
                             key("max_attempts", INTEGER),
                             key("window", DURATION))),
@@ -70,14 +70,14 @@ final class DeployKeys {
     private DeployKeys() {}
 
     /// Compose takes the words of `restart` here too.
-    private static Optional<Tree> normalizeRestartCondition(Tree typed, ShortForm.Reporter complaint) {
-        if (!(typed instanceof Scalar scalar)
+    private static Optional<Tree> normalizeRestartCondition(Tree input, ShortForm.Reporter reporter) {
+        if (!(input instanceof Scalar scalar)
                 || !List.of("no", "always", "unless-stopped").contains(scalar.text())) {
-            return Optional.of(typed);
+            return Optional.of(input);
         }
-        String meant = scalar.text().equals("no") ? "none" : "any";
-        complaint.warn(scalar.place(), "`%s` counts as `%s`".formatted(scalar.text(), meant));
-        return Optional.of(Scalar.ofString(scalar.place(), meant));
+        String condition = scalar.text().equals("no") ? "none" : "any";
+        reporter.warn(scalar.place(), "`%s` counts as `%s`".formatted(scalar.text(), condition));
+        return Optional.of(Scalar.ofString(scalar.place(), condition));
     }
 
     private static KeyShape updateConfigShape() {

@@ -17,15 +17,15 @@ final class MountForm {
 
     private MountForm() {}
 
-    private static Optional<Tree> expandVolume(Tree typed, Reporter complaint) {
-        if (!(typed instanceof Scalar scalar) || scalar.isNull()) {
-            return Optional.of(typed);
+    private static Optional<Tree> expandVolume(Tree input, Reporter reporter) {
+        if (!(input instanceof Scalar scalar) || scalar.isNull()) {
+            return Optional.of(input);
         }
         List<String> parts = List.of(scalar.text().split(":", -1));
         String source = parts.size() > 1 ? parts.getFirst() : "";
         String target = parts.get(parts.size() > 1 ? 1 : 0);
         if (parts.size() > 3 || !target.startsWith("/") || (parts.size() > 1 && source.isEmpty())) {
-            complaint.error(scalar.place(), "must be `SOURCE:TARGET:OPTIONS` with a target that begins with `/`");
+            reporter.error(scalar.place(), "must be `SOURCE:TARGET:OPTIONS` with a target that begins with `/`");
             return Optional.empty();
         }
         boolean isPath = !source.isEmpty() && "/.~".indexOf(source.charAt(0)) >= 0;
@@ -40,7 +40,7 @@ final class MountForm {
         for (String option : parts.size() > 2 ? parts.get(2).split(",", -1) : new String[0]) {
             Optional<Mapping> more = withOption(mount, option, scalar);
             if (more.isEmpty()) {
-                complaint.warn(
+                reporter.warn(
                         scalar.place(),
                         "`%s` is not an option of volumes, and has no effect: remove it, or write `ro` or `rw`"
                                 .formatted(option));
@@ -50,15 +50,15 @@ final class MountForm {
         return Optional.of(mount);
     }
 
-    private static Optional<Mapping> withOption(Mapping mount, String option, Scalar typed) {
+    private static Optional<Mapping> withOption(Mapping mount, String option, Scalar input) {
         return switch (option) {
             case "rw" -> Optional.of(mount);
-            case "ro" -> Optional.of(mount.with("read_only", scalarAt(typed, "true")));
-            case "nocopy" -> Optional.of(withNestedKey(mount, "volume", "nocopy", scalarAt(typed, "true")));
-            case "z", "Z" -> Optional.of(withNestedKey(mount, "bind", "selinux", scalarAt(typed, option)));
+            case "ro" -> Optional.of(mount.with("read_only", scalarAt(input, "true")));
+            case "nocopy" -> Optional.of(withNestedKey(mount, "volume", "nocopy", scalarAt(input, "true")));
+            case "z", "Z" -> Optional.of(withNestedKey(mount, "bind", "selinux", scalarAt(input, option)));
             case "shared", "rshared", "slave", "rslave", "private", "rprivate" ->
-                Optional.of(withNestedKey(mount, "bind", "propagation", scalarAt(typed, option)));
-            case "cached", "delegated", "consistent" -> Optional.of(mount.with("consistency", scalarAt(typed, option)));
+                Optional.of(withNestedKey(mount, "bind", "propagation", scalarAt(input, option)));
+            case "cached", "delegated", "consistent" -> Optional.of(mount.with("consistency", scalarAt(input, option)));
             default -> Optional.empty();
         };
     }
@@ -67,13 +67,13 @@ final class MountForm {
         return mount.with(section, mount.mappingAt(section).with(key, value));
     }
 
-    private static Optional<Tree> expandDevice(Tree typed, Reporter complaint) {
-        if (!(typed instanceof Scalar scalar) || scalar.isNull()) {
-            return Optional.of(typed);
+    private static Optional<Tree> expandDevice(Tree input, Reporter reporter) {
+        if (!(input instanceof Scalar scalar) || scalar.isNull()) {
+            return Optional.of(input);
         }
         List<String> parts = List.of(scalar.text().split(":", -1));
         if (parts.size() > 3 || parts.getFirst().isEmpty()) {
-            complaint.error(scalar.place(), "must be `SOURCE:TARGET:PERMISSIONS`");
+            reporter.error(scalar.place(), "must be `SOURCE:TARGET:PERMISSIONS`");
             return Optional.empty();
         }
         Mapping device = Mapping.of("source", scalarAt(scalar, parts.getFirst()));
@@ -83,7 +83,7 @@ final class MountForm {
         return Optional.of(parts.size() > 2 ? device.with("permissions", scalarAt(scalar, parts.get(2))) : device);
     }
 
-    private static Scalar scalarAt(Scalar typed, String text) {
-        return Scalar.ofString(typed.place(), text);
+    private static Scalar scalarAt(Scalar origin, String text) {
+        return Scalar.ofString(origin.place(), text);
     }
 }

@@ -36,62 +36,62 @@ final class PortForm {
 
     private PortForm() {}
 
-    private static Optional<Tree> expandPorts(Sequence sequence, Reporter complaint) {
+    private static Optional<Tree> expandPorts(Sequence sequence, Reporter reporter) {
         List<Tree> ports = new ArrayList<>();
         for (Tree item : sequence.items()) {
             if (!(item instanceof Scalar scalar) || scalar.isNull()) {
                 ports.add(item);
                 continue;
             }
-            List<Tree> some = expandPort(scalar, complaint);
-            if (some.isEmpty()) {
+            List<Tree> expanded = expandPort(scalar, reporter);
+            if (expanded.isEmpty()) {
                 return Optional.empty();
             }
-            ports.addAll(some);
+            ports.addAll(expanded);
         }
         return Optional.of(new Sequence(sequence.place(), ports));
     }
 
-    /// @return empty if the text is invalid; `complaint` has then received the error
-    private static List<Tree> expandPort(Scalar typed, Reporter complaint) {
-        int slash = typed.text().lastIndexOf('/');
-        String ports = slash < 0 ? typed.text() : typed.text().substring(0, slash);
+    /// @return empty if the text is invalid; `reporter` has then received the error
+    private static List<Tree> expandPort(Scalar input, Reporter reporter) {
+        int slash = input.text().lastIndexOf('/');
+        String ports = slash < 0 ? input.text() : input.text().substring(0, slash);
         int colon = ports.lastIndexOf(':');
         int before = colon < 0 ? -1 : ports.lastIndexOf(':', colon - 1);
         String published = colon < 0 ? "" : ports.substring(before + 1, colon);
         Optional<Range> target = Range.of(ports.substring(colon + 1));
-        Optional<Range> outside = published.isEmpty() ? target : Range.of(published);
-        if (target.isEmpty() || outside.isEmpty()) {
+        Optional<Range> publishedRange = published.isEmpty() ? target : Range.of(published);
+        if (target.isEmpty() || publishedRange.isEmpty()) {
             String wrong = target.isEmpty() ? ports.substring(colon + 1) : published;
-            complaint.error(typed.place(), "`%s` is not a port from 0 to 65535".formatted(wrong));
+            reporter.error(input.place(), "`%s` is not a port from 0 to 65535".formatted(wrong));
             return List.of();
         }
-        if (target.get().length() != outside.get().length() && target.get().length() > 1) {
-            complaint.error(
-                    typed.place(),
+        if (target.get().length() != publishedRange.get().length() && target.get().length() > 1) {
+            reporter.error(
+                    input.place(),
                     "the ranges `%s` and `%s` differ in length".formatted(published, ports.substring(colon + 1)));
             return List.of();
         }
-        Mapping port = Mapping.empty(typed.place());
+        Mapping port = Mapping.empty(input.place());
         if (before > 0) {
-            port = port.with("host_ip", scalarAt(typed, ShortForms.withoutBrackets(ports.substring(0, before))));
+            port = port.with("host_ip", scalarAt(input, ShortForms.withoutBrackets(ports.substring(0, before))));
         }
         if (slash >= 0) {
-            port = port.with("protocol", scalarAt(typed, typed.text().substring(slash + 1)));
+            port = port.with("protocol", scalarAt(input, input.text().substring(slash + 1)));
         }
-        List<Tree> written = new ArrayList<>();
+        List<Tree> expanded = new ArrayList<>();
         for (int i = 0; i < target.get().length(); i++) {
             Mapping one = port.with(
-                    "target", scalarAt(typed, String.valueOf(target.get().first() + i)));
+                    "target", scalarAt(input, String.valueOf(target.get().first() + i)));
             String outer = target.get().length() == 1
                     ? published
-                    : String.valueOf(outside.get().first() + i);
-            written.add(published.isEmpty() ? one : one.with("published", scalarAt(typed, outer)));
+                    : String.valueOf(publishedRange.get().first() + i);
+            expanded.add(published.isEmpty() ? one : one.with("published", scalarAt(input, outer)));
         }
-        return written;
+        return expanded;
     }
 
-    private static Scalar scalarAt(Scalar typed, String text) {
-        return Scalar.ofString(typed.place(), text);
+    private static Scalar scalarAt(Scalar origin, String text) {
+        return Scalar.ofString(origin.place(), text);
     }
 }

@@ -5,9 +5,9 @@ import static io.panal.compose.specification.Shapes.BOOLEAN;
 import static io.panal.compose.specification.Shapes.BYTES;
 import static io.panal.compose.specification.Shapes.COMMAND;
 import static io.panal.compose.specification.Shapes.DURATION;
-import static io.panal.compose.specification.Shapes.HOSTS;
+import static io.panal.compose.specification.Shapes.EXTRA_HOSTS;
 import static io.panal.compose.specification.Shapes.INTEGER;
-import static io.panal.compose.specification.Shapes.LIMITS;
+import static io.panal.compose.specification.Shapes.ULIMITS;
 import static io.panal.compose.specification.Shapes.ONE_OR_MORE;
 import static io.panal.compose.specification.Shapes.PAIRS;
 import static io.panal.compose.specification.Shapes.PATH;
@@ -46,7 +46,7 @@ final class ServiceKeys {
                     key("labels", PAIRS),
                     key("additional_contexts", new WithShortForm(ShortForms.PAIRS, new Names(value(ValueKind.SOURCE)))),
                     key("secrets", ContainerKeys.fileReferences("/run/secrets/{source}")),
-                    key("ssh", new WithShortForm(ShortForms.ONE, new WithShortForm(ShortForms.PAIRS, new Names(TEXT)))),
+                    key("ssh", new WithShortForm(ShortForms.SINGLE_ITEM, new WithShortForm(ShortForms.PAIRS, new Names(TEXT)))),
                     key("cache_from", TEXTS),
                     key("cache_to", TEXTS),
                     key("no_cache", BOOLEAN),
@@ -58,9 +58,9 @@ final class ServiceKeys {
                     key("privileged", BOOLEAN),
                     key("isolation", TEXT),
                     key("network", TEXT),
-                    key("extra_hosts", HOSTS),
+                    key("extra_hosts", EXTRA_HOSTS),
                     key("shm_size", BYTES),
-                    key("ulimits", LIMITS)));
+                    key("ulimits", ULIMITS)));
 
     private static final KeyShape DEPENDENCIES = referencesWith(section(
             "dependency",
@@ -73,7 +73,7 @@ final class ServiceKeys {
 
     private static final KeyShape HEALTH_CHECK = section(
             "healthcheck",
-            key("test", new WithShortForm(ShortForms.TEST, new Items(TEXT, new MergeRule.Replaced()))),
+            key("test", new WithShortForm(ShortForms.HEALTH_TEST, new Items(TEXT, new MergeRule.Replaced()))),
             key("interval", DURATION),
             key("timeout", DURATION),
             key("retries", INTEGER),

@@ -27,13 +27,13 @@ final class Shapes {
     static final KeyShape TEXTS = items(TEXT);
 
     /// A list of texts, or a single text.
-    static final KeyShape ONE_OR_MORE = new WithShortForm(ShortForms.ONE, TEXTS);
+    static final KeyShape ONE_OR_MORE = new WithShortForm(ShortForms.SINGLE_ITEM, TEXTS);
 
-    static final KeyShape PATHS = new WithShortForm(ShortForms.ONE, items(PATH));
+    static final KeyShape PATHS = new WithShortForm(ShortForms.SINGLE_ITEM, items(PATH));
 
     /// A command and its arguments. A later file replaces the whole command, because a mixture of two would make
     /// no sense.
-    static final KeyShape COMMAND = new WithShortForm(ShortForms.WORDS, new Items(TEXT, new MergeRule.Replaced()));
+    static final KeyShape COMMAND = new WithShortForm(ShortForms.COMMAND_LINE, new Items(TEXT, new MergeRule.Replaced()));
 
     /// Texts with names that the user chooses, such as labels.
     static final KeyShape PAIRS = new WithShortForm(ShortForms.PAIRS, new Names(TEXT));
@@ -41,10 +41,10 @@ final class Shapes {
     /// Environment variables.
     static final KeyShape VARIABLES = new WithShortForm(ShortForms.PAIRS, new Names(value(ValueKind.VARIABLE)));
 
-    static final KeyShape HOSTS = new WithShortForm(ShortForms.HOSTS, TEXTS);
+    static final KeyShape EXTRA_HOSTS = new WithShortForm(ShortForms.HOSTS, TEXTS);
 
-    static final KeyShape LIMITS = new Names(new WithShortForm(
-            ShortForms.LIMIT,
+    static final KeyShape ULIMITS = new Names(new WithShortForm(
+            ShortForms.ULIMIT,
             section("ulimit", SpecificationKey.requiredKey("soft", INTEGER), SpecificationKey.requiredKey("hard", INTEGER))));
 
     private Shapes() {}

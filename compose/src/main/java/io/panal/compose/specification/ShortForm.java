@@ -12,8 +12,8 @@ public record ShortForm(String example, Expander expander) {
     /// Converts a value to its long form.
     @FunctionalInterface
     public interface Expander {
-        /// @return empty if the value is invalid; `complaint` has then received the error
-        Optional<Tree> expand(Tree typed, Reporter complaint);
+        /// @return empty if the value is invalid; `reporter` has then received the error
+        Optional<Tree> expand(Tree input, Reporter reporter);
     }
 
     /// Receives errors and warnings.

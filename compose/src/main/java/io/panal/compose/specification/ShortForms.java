@@ -18,11 +18,11 @@ import java.util.function.Function;
 /// Short forms that several keys share.
 final class ShortForms {
     /// A single value instead of a list with one item.
-    static final ShortForm ONE = ofScalar("a", typed -> new Sequence(typed.place(), List.of(typed)));
+    static final ShortForm SINGLE_ITEM = ofScalar("a", typed -> new Sequence(typed.place(), List.of(typed)));
 
-    static final ShortForm WORDS = new ShortForm("sh -c \"echo a\"", CommandForm::split);
+    static final ShortForm COMMAND_LINE = new ShortForm("sh -c \"echo a\"", CommandForm::split);
 
-    static final ShortForm TEST = ofScalar(
+    static final ShortForm HEALTH_TEST = ofScalar(
             "curl localhost",
             typed -> new Sequence(typed.place(), List.of(Scalar.ofString(typed.place(), "CMD-SHELL"), typed)));
 
@@ -37,7 +37,7 @@ final class ShortForms {
         return Optional.of(isAll ? new Sequence(typed.place(), List.of(Mapping.of("count", typed))) : typed);
     });
 
-    static final ShortForm LIMIT =
+    static final ShortForm ULIMIT =
             ofScalar("1024", typed -> Mapping.of("soft", typed).with("hard", typed));
 
     static final ShortForm HOSTS = new ShortForm("{db: 10.0.0.1}", (typed, complaint) -> switch (typed) {
@@ -104,9 +104,9 @@ final class ShortForms {
         return Optional.empty();
     }
 
-    private static ShortForm ofScalar(String example, Function<Scalar, Tree> writing) {
-        Expander longForm = (typed, _) ->
-                Optional.of(typed instanceof Scalar scalar && !scalar.isNull() ? writing.apply(scalar) : typed);
+    private static ShortForm ofScalar(String example, Function<Scalar, Tree> expander) {
+        Expander longForm = (input, _) ->
+                Optional.of(input instanceof Scalar scalar && !scalar.isNull() ? expander.apply(scalar) : input);
         return new ShortForm(example, longForm);
     }
 

@@ -26,7 +26,7 @@ public final class Specification {
     /// A service.
     public static final Section SERVICE = ServiceKeys.SERVICE;
 
-    private static final KeyShape OPTIONS = new Names(TEXT);
+    private static final KeyShape STRING_MAP = new Names(TEXT);
 
     private static final KeyShape NETWORK = new WithShortForm(
             ShortForms.EXTERNAL,
@@ -35,7 +35,7 @@ public final class Specification {
                     key("name", TEXT),
                     key("external", BOOLEAN),
                     key("driver", TEXT),
-                    key("driver_opts", OPTIONS),
+                    key("driver_opts", STRING_MAP),
                     key("attachable", BOOLEAN),
                     key("internal", BOOLEAN),
                     key("enable_ipv4", BOOLEAN),
@@ -53,8 +53,8 @@ public final class Specification {
                                                     key("subnet", TEXT),
                                                     key("ip_range", TEXT),
                                                     key("gateway", TEXT),
-                                                    key("aux_addresses", OPTIONS)))),
-                                    key("options", OPTIONS)))));
+                                                    key("aux_addresses", STRING_MAP)))),
+                                    key("options", STRING_MAP)))));
 
     private static final KeyShape VOLUME = new WithShortForm(
             ShortForms.EXTERNAL,
@@ -63,7 +63,7 @@ public final class Specification {
                     key("name", TEXT),
                     key("external", BOOLEAN),
                     key("driver", TEXT),
-                    key("driver_opts", OPTIONS),
+                    key("driver_opts", STRING_MAP),
                     key("labels", PAIRS)));
 
     private static final KeyShape CONFIG = new WithShortForm(
@@ -88,7 +88,7 @@ public final class Specification {
                     key("environment", TEXT),
                     key("labels", PAIRS),
                     key("driver", TEXT),
-                    key("driver_opts", OPTIONS),
+                    key("driver_opts", STRING_MAP),
                     key("template_driver", TEXT)));
 
     private static final KeyShape MODEL = section(

@@ -14,7 +14,7 @@ public record SpecificationKey(String name, KeyShape shape, boolean isRequired, 
         return new SpecificationKey(name, shape, true, Optional.empty());
     }
 
-    static SpecificationKey key(String name, KeyShape shape, String otherwise) {
-        return new SpecificationKey(name, shape, false, Optional.of(otherwise));
+    static SpecificationKey key(String name, KeyShape shape, String defaultValue) {
+        return new SpecificationKey(name, shape, false, Optional.of(defaultValue));
     }
 }

@@ -8,46 +8,46 @@ import java.util.Optional;
 
 /// Converts single values to the standard format of their kind.
 public final class ValueForms {
-    private static final int LAST_PORT = 65535;
+    private static final int PORT_MAX = 65535;
 
     private ValueForms() {}
 
     /// Texts stay unchanged, numbers and booleans lose their quotes, and sizes become bytes.
     ///
     /// @return empty if the value does not match the kind
-    public static Optional<Scalar> normalize(ValueKind kind, Scalar typed) {
-        String text = typed.text();
+    public static Optional<Scalar> normalize(ValueKind kind, Scalar input) {
+        String text = input.text();
         return switch (kind) {
-            case TEXT, CONTENT, VARIABLE, PATH, SOURCE -> Optional.of(Scalar.ofString(typed.place(), text));
-            case NAME -> isContainerName(text) ? Optional.of(Scalar.ofString(typed.place(), text)) : Optional.empty();
-            case PORTS -> isPortOrRange(text) ? Optional.of(Scalar.ofString(typed.place(), text)) : Optional.empty();
-            case BOOLEAN -> plainScalarAt(typed, normalizeBoolean(text));
-            case INTEGER -> plainScalarAt(typed, normalizeInteger(text));
-            case COUNT -> plainScalarAt(typed, text.equals("all") ? Optional.of("-1") : normalizeInteger(text));
-            case DECIMAL -> plainScalarAt(typed, Units.parseDecimal(text).map(_ -> text));
-            case BYTES -> plainScalarAt(typed, Units.parseBytes(text).map(String::valueOf));
+            case TEXT, CONTENT, VARIABLE, PATH, SOURCE -> Optional.of(Scalar.ofString(input.place(), text));
+            case NAME -> isContainerName(text) ? Optional.of(Scalar.ofString(input.place(), text)) : Optional.empty();
+            case PORTS -> isPortOrRange(text) ? Optional.of(Scalar.ofString(input.place(), text)) : Optional.empty();
+            case BOOLEAN -> plainScalarAt(input, normalizeBoolean(text));
+            case INTEGER -> plainScalarAt(input, normalizeInteger(text));
+            case COUNT -> plainScalarAt(input, text.equals("all") ? Optional.of("-1") : normalizeInteger(text));
+            case DECIMAL -> plainScalarAt(input, Units.parseDecimal(text).map(_ -> text));
+            case BYTES -> plainScalarAt(input, Units.parseBytes(text).map(String::valueOf));
             case DURATION ->
-                plainScalarAt(typed, Units.parseDuration(text).map(Duration::toNanos).map(Durations::format));
-            case MODE -> parseFileMode(typed).map(mode -> Scalar.ofString(typed.place(), "0%o".formatted(mode)));
-            case PORT -> plainScalarAt(typed, normalizeInteger(text).filter(ValueForms::isPort));
+                plainScalarAt(input, Units.parseDuration(text).map(Duration::toNanos).map(Durations::format));
+            case MODE -> parseFileMode(input).map(mode -> Scalar.ofString(input.place(), "0%o".formatted(mode)));
+            case PORT -> plainScalarAt(input, normalizeInteger(text).filter(ValueForms::isPort));
         };
     }
 
     /// Whether the text is a boolean only in old versions of YAML, such as `yes`.
     public static boolean isLegacyBoolean(String text) {
-        return normalizeBoolean(text).filter(each -> !each.equalsIgnoreCase(text)).isPresent();
+        return normalizeBoolean(text).filter(canonical -> !canonical.equalsIgnoreCase(text)).isPresent();
     }
 
     /// Whether a file mode was probably meant as an octal number, although YAML reads it as decimal.
-    public static boolean isAmbiguousMode(Scalar typed) {
-        return typed.form() == Scalar.Form.PLAIN && typed.text().matches("[1-7][0-7]{2,3}");
+    public static boolean isAmbiguousMode(Scalar mode) {
+        return mode.form() == Scalar.Form.PLAIN && mode.text().matches("[1-7][0-7]{2,3}");
     }
 
     static boolean isPort(String text) {
         return normalizeInteger(text)
                 .filter(digits -> digits.length() <= 5 && !digits.startsWith("-"))
                 .map(Integer::parseInt)
-                .filter(port -> port <= LAST_PORT)
+                .filter(port -> port <= PORT_MAX)
                 .isPresent();
     }
 
@@ -76,19 +76,19 @@ public final class ValueForms {
         boolean isInteger = text.length() < 19
                 && !text.isEmpty()
                 && !text.equals("-")
-                && text.chars().skip(text.startsWith("-") ? 1 : 0).allMatch(each -> each >= '0' && each <= '9');
+                && text.chars().skip(text.startsWith("-") ? 1 : 0).allMatch(character -> character >= '0' && character <= '9');
         return isInteger ? Optional.of(String.valueOf(Long.parseLong(text))) : Optional.empty();
     }
 
     /// A quoted mode is octal. Without quotes, YAML's rules apply: only `0440` and `0o440` are octal.
-    private static Optional<Integer> parseFileMode(Scalar typed) {
-        String digits = typed.text().replaceFirst("^0[oO]", "0");
-        boolean isOctal = typed.form() == Scalar.Form.QUOTED || digits.startsWith("0");
+    private static Optional<Integer> parseFileMode(Scalar input) {
+        String digits = input.text().replaceFirst("^0[oO]", "0");
+        boolean isOctal = input.form() == Scalar.Form.QUOTED || digits.startsWith("0");
         boolean isMode = digits.matches(isOctal ? "[0-7]{1,7}" : "[0-9]{1,7}");
         return isMode ? Optional.of(Integer.parseInt(digits, isOctal ? 8 : 10)) : Optional.empty();
     }
 
-    private static Optional<Scalar> plainScalarAt(Scalar typed, Optional<String> text) {
-        return text.map(each -> Scalar.ofPlain(typed.place(), each));
+    private static Optional<Scalar> plainScalarAt(Scalar origin, Optional<String> text) {
+        return text.map(value -> Scalar.ofPlain(origin.place(), value));
     }
 }

@@ -21,14 +21,14 @@ public enum ValueKind {
     PATH("a path, from the folder of the project"),
     SOURCE("a path or an address");
 
-    private final String words;
+    private final String description;
 
-    ValueKind(String words) {
-        this.words = words;
+    ValueKind(String description) {
+        this.description = description;
     }
 
     /// For messages such as "must be a whole number".
     public String description() {
-        return words;
+        return description;
     }
 }

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /// If the service's constraints exclude that node, the source is a path of the other nodes, as in Docker.
 final class BindMounts {
 
-    private final String name;
+    private final String serviceName;
     private final ProjectPart service;
     private final Project project;
     private final List<Copy> copies = new ArrayList<>();
@@ -33,7 +33,7 @@ final class BindMounts {
 
     /// @param name the service's full name
     BindMounts(String name, ProjectPart service, Project project) {
-        this.name = name;
+        this.serviceName = name;
         this.service = service;
         this.project = project;
     }
@@ -57,18 +57,18 @@ final class BindMounts {
     private Mount planAbsoluteMount(ProjectPart mount) {
         // The short form implies `create_host_path`, but Docker's swarm passes that over. The path may lie on a share
         // that is not mounted, where a new directory would become an empty database.
-        boolean isWritten = !mount.part("bind").place("create_host_path").equals(mount.place("source"));
-        boolean isFilled = createsHostPath(mount) && findOverlappingWritableMount(mount).isPresent();
+        boolean isExplicit = !mount.part("bind").place("create_host_path").equals(mount.place("source"));
+        boolean isCreatedAndWritable = createsHostPath(mount) && findOverlappingWritableMount(mount).isPresent();
         boolean isOnOneNode = constraints().stream().anyMatch(BindMounts::namesOneNode);
-        if (isFilled && !isOnOneNode && !isGlobal() && !SystemPaths.isSystemPath(source(mount))) {
+        if (isCreatedAndWritable && !isOnOneNode && !isGlobal() && !SystemPaths.isSystemPath(source(mount))) {
             mount.warn(
                     "source",
                     "each node has its own %s, unless it lies on a share, and a node without it %s: use a named volume, or a constraint such as node.hostname==NAME"
                             .formatted(
                                     source(mount),
-                                    isWritten ? "starts the task with an empty directory" : "rejects the task"));
+                                    isExplicit ? "starts the task with an empty directory" : "rejects the task"));
         }
-        return toBindMount(mount, (createsHostPath(mount) && isWritten) || (isFilled && isOnOneNode));
+        return toBindMount(mount, (createsHostPath(mount) && isExplicit) || (isCreatedAndWritable && isOnOneNode));
     }
 
     /// Why files cannot be copied, and what to do if the service cannot be pinned either.
@@ -86,7 +86,7 @@ final class BindMounts {
             return Optional.of(new CopyFailure(
                     writer.get().path() + " can write there", "add `:ro` there too, or use a named volume in both"));
         }
-        Files found = project.client().readFiles(source(mount), Contents.CONFIG_BYTES);
+        Files found = project.client().readFiles(source(mount), Contents.CONFIG_BYTES_LIMIT);
         Optional<String> reason = switch (found) {
             case Files.NotCopyable(String unfit) -> Optional.of(unfit);
             case Files.Whole(PackedFiles files) -> addCopy(mount, files);
@@ -97,7 +97,7 @@ final class BindMounts {
     /// @return why not
     private Optional<String> addCopy(ProjectPart mount, PackedFiles files) {
         boolean isSecret = CopiedFiles.arePrivate(files);
-        int limit = isSecret ? Contents.SECRET_BYTES : Contents.CONFIG_BYTES;
+        int limit = isSecret ? Contents.SECRET_BYTES_LIMIT : Contents.CONFIG_BYTES_LIMIT;
         if (CopiedFiles.content(files).length >= limit) {
             return Optional.of(
                     "it %sis larger than %s".formatted(isSecret ? "has private files and " : "", Sizes.binary(limit)));
@@ -113,7 +113,7 @@ final class BindMounts {
                     "source",
                     "a mount does not decrypt what sops has encrypted: make it a secret; " + SopsFormat.HOW_TO_KEEP);
         }
-        copies.add(project.copies().add(name, mount, files, project));
+        copies.add(project.copies().add(serviceName, mount, files, project));
         return Optional.empty();
     }
 
@@ -131,19 +131,19 @@ final class BindMounts {
     }
 
     private void pinToNode(ProjectPart mount, CopyFailure obstacle) {
-        String stays = "%s cannot be copied to the nodes, because %s".formatted(relativeSource(mount), obstacle.reason());
-        String otherwise = "%s; for a path that the nodes have, write an absolute one".formatted(obstacle.advice());
+        String cause = "%s cannot be copied to the nodes, because %s".formatted(relativeSource(mount), obstacle.reason());
+        String advice = "%s; for a path that the nodes have, write an absolute one".formatted(obstacle.advice());
         switch (project.client().findSharingNode(source(mount))) {
             case Sharing.NotChecked _ ->
-                mount.warn("source", stays + ": the stack can be deployed only on a node that has this path");
+                mount.warn("source", cause + ": the stack can be deployed only on a node that has this path");
             case Sharing.None(String reason) ->
-                mount.reportError("source", "%s, and %s: %s".formatted(stays, reason, otherwise));
-            case Sharing.WithNode with
-            when !Constraint.allMatch(constraints(), with.node()) -> {
+                mount.reportError("source", "%s, and %s: %s".formatted(cause, reason, advice));
+            case Sharing.WithNode shared
+            when !Constraint.allMatch(constraints(), shared.node()) -> {
                 mount.warn(
                         "source",
                         "%s, and the service's constraints exclude node %s, so a node that lacks %s rejects the task: %s"
-                                .formatted(stays, with.node().hostname(), source(mount), obstacle.advice()));
+                                .formatted(cause, shared.node().hostname(), source(mount), obstacle.advice()));
                 recordPin(mount, Optional.empty());
             }
             case Sharing.WithNode with -> {
@@ -151,9 +151,9 @@ final class BindMounts {
                 findPlacementConflict(with)
                         .ifPresent(reason -> mount.reportError(
                                 "source",
-                                "%s, and only node %s has it, but %s: %s".formatted(stays, node, reason, otherwise)));
+                                "%s, and only node %s has it, but %s: %s".formatted(cause, node, reason, advice)));
                 String empty = project.client().exists(source(mount)) ? "" : "; it is new and starts empty";
-                mount.warn("source", "%s runs only on node %s: %s%s".formatted(name, node, stays, empty));
+                mount.warn("source", "%s runs only on node %s: %s%s".formatted(serviceName, node, cause, empty));
                 recordPin(mount, Optional.of("node.id==" + with.node().id().value()));
             }
         }
@@ -163,21 +163,21 @@ final class BindMounts {
         boolean hasData = findOverlappingWritableMount(mount).isPresent();
         if (pin.isEmpty() || hasData) {
             pin = Optional.of(new StackPlan.Pin(
-                    name, constraint, hasData ? Optional.of(target(mount)) : Optional.empty(), mount.place("source")));
+                    serviceName, constraint, hasData ? Optional.of(target(mount)) : Optional.empty(), mount.place("source")));
         }
     }
 
     /// What the file says against running all tasks on that node.
-    private Optional<String> findPlacementConflict(Sharing.WithNode with) {
+    private Optional<String> findPlacementConflict(Sharing.WithNode shared) {
         ProjectPart deploy = service.part("deploy");
         List<Constraint> constraints = constraints();
-        long most = deploy.part("placement").number("max_replicas_per_node").orElse(0L);
+        long maxPerNode = deploy.part("placement").number("max_replicas_per_node").orElse(0L);
         long replicas =
                 deploy.number("replicas").or(() -> service.number("scale")).orElse(1L);
-        if (most > 0 && replicas > most) {
-            return Optional.of("`max_replicas_per_node` allows only %d of %d tasks there".formatted(most, replicas));
+        if (maxPerNode > 0 && replicas > maxPerNode) {
+            return Optional.of("`max_replicas_per_node` allows only %d of %d tasks there".formatted(maxPerNode, replicas));
         }
-        return with.others().stream()
+        return shared.others().stream()
                 .filter(other -> isGlobal() && Constraint.allMatch(constraints, other))
                 .map(Node::hostname)
                 .findFirst()
@@ -216,15 +216,15 @@ final class BindMounts {
         return mount.part("bind").isTrue("create_host_path");
     }
 
-    private static Mount toBindMount(ProjectPart mount, boolean creates) {
+    private static Mount toBindMount(ProjectPart mount, boolean shouldCreateSource) {
         ProjectPart bind = mount.part("bind");
-        String below = bind.text("recursive").orElse("enabled");
+        String recursive = bind.text("recursive").orElse("enabled");
         var options = new BindOptions(
                 bind.text("propagation").orElse(""),
-                below.equals("disabled"),
-                creates,
-                below.equals("writable"),
-                below.equals("readonly"));
+                recursive.equals("disabled"),
+                shouldCreateSource,
+                recursive.equals("writable"),
+                recursive.equals("readonly"));
         return new Mount(
                 "bind",
                 source(mount),

@@ -15,9 +15,9 @@ import java.util.Optional;
 /// The configs and secrets that a stack creates, with their content.
 final class Contents {
     /// Managers refuse data of this size and above.
-    static final int CONFIG_BYTES = 1_024_000;
+    static final int CONFIG_BYTES_LIMIT = 1_024_000;
 
-    static final int SECRET_BYTES = 512_000;
+    static final int SECRET_BYTES_LIMIT = 512_000;
 
     private final Project project;
     private final boolean isOfSecrets;
@@ -33,7 +33,7 @@ final class Contents {
         return configs.keysToCreate().stream()
                 .map(name -> {
                     ProjectPart part = configs.definition(name);
-                    String data = contents.readBase64(part, CONFIG_BYTES);
+                    String data = contents.readBase64(part, CONFIG_BYTES_LIMIT);
                     return new ConfigSpec(configs.fullName(name), configs.labels(part), data, templating(part));
                 })
                 .toList();
@@ -45,7 +45,7 @@ final class Contents {
         return secrets.keysToCreate().stream()
                 .map(name -> {
                     ProjectPart part = secrets.definition(name);
-                    String data = contents.readBase64(part, SECRET_BYTES);
+                    String data = contents.readBase64(part, SECRET_BYTES_LIMIT);
                     return new SecretSpec(
                             secrets.fullName(name), secrets.labels(part), data, Optional.empty(), templating(part));
                 })
@@ -57,10 +57,10 @@ final class Contents {
     }
 
     /// Base64.
-    private String readBase64(ProjectPart part, int tooManyBytes) {
+    private String readBase64(ProjectPart part, int limitBytes) {
         for (String key : List.of("content", "environment", "file")) {
             if (part.has(key)) {
-                return Base64.getEncoder().encodeToString(readValidated(part, key, tooManyBytes));
+                return Base64.getEncoder().encodeToString(readValidated(part, key, limitBytes));
             }
         }
         part.reportError(
@@ -68,13 +68,13 @@ final class Contents {
         return "";
     }
 
-    private byte[] readValidated(ProjectPart part, String key, int tooManyBytes) {
-        Optional<byte[]> found = readRaw(part, key, tooManyBytes).flatMap(stored -> decryptIfNeeded(part, key, stored));
+    private byte[] readValidated(ProjectPart part, String key, int limitBytes) {
+        Optional<byte[]> found = readRaw(part, key, limitBytes).flatMap(stored -> decryptIfNeeded(part, key, stored));
         found.filter(bytes -> bytes.length == 0)
                 .ifPresent(_ -> part.reportError(key, "it is empty; a swarm refuses empty configs and secrets"));
-        found.filter(bytes -> bytes.length >= tooManyBytes)
-                .ifPresent(bytes -> part.reportError(key, tooLargeMessage(bytes.length, tooManyBytes)));
-        return found.filter(bytes -> bytes.length < tooManyBytes).orElse(new byte[0]);
+        found.filter(bytes -> bytes.length >= limitBytes)
+                .ifPresent(bytes -> part.reportError(key, tooLargeMessage(bytes.length, limitBytes)));
+        return found.filter(bytes -> bytes.length < limitBytes).orElse(new byte[0]);
     }
 
     /// Whether the file says that what sops has encrypted is deployed as it is.
@@ -104,12 +104,12 @@ final class Contents {
     }
 
     /// Empty after an error that is already reported.
-    private Optional<byte[]> readRaw(ProjectPart part, String key, int tooManyBytes) {
-        String said = part.text(key).orElse("");
+    private Optional<byte[]> readRaw(ProjectPart part, String key, int limitBytes) {
+        String value = part.text(key).orElse("");
         return switch (key) {
-            case "content" -> Optional.of(said.getBytes(StandardCharsets.UTF_8));
-            case "environment" -> readVariable(part, said);
-            default -> readFile(part, said, tooManyBytes);
+            case "content" -> Optional.of(value.getBytes(StandardCharsets.UTF_8));
+            case "environment" -> readVariable(part, value);
+            default -> readFile(part, value, limitBytes);
         };
     }
 
@@ -122,14 +122,14 @@ final class Contents {
         return value.map(text -> text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private Optional<byte[]> readFile(ProjectPart part, String path, int tooManyBytes) {
+    private Optional<byte[]> readFile(ProjectPart part, String path, int limitBytes) {
         // The limit is for the plain text, which is shorter than an encrypted file.
-        return switch (project.files().read(path, FileSource.LONGEST_BYTES)) {
+        return switch (project.files().read(path, FileSource.FILE_BYTES_MAX)) {
             case Result.Content content -> Optional.of(content.bytes());
             case Result.Missing _ -> reportFileError(part, "file %s does not exist".formatted(path));
             case Result.Unreadable unreadable ->
                 reportFileError(part, "cannot read %s: %s".formatted(path, unreadable.reason()));
-            case Result.TooLong tooLong -> reportFileError(part, tooLargeMessage(tooLong.bytes(), tooManyBytes));
+            case Result.TooLong tooLong -> reportFileError(part, tooLargeMessage(tooLong.bytes(), limitBytes));
         };
     }
 
@@ -138,7 +138,7 @@ final class Contents {
         return Optional.empty();
     }
 
-    private static String tooLargeMessage(long bytes, int tooMany) {
-        return "it has %d bytes; the limit is %d".formatted(bytes, tooMany);
+    private static String tooLargeMessage(long bytes, int limitBytes) {
+        return "it has %d bytes; the limit is %d".formatted(bytes, limitBytes);
     }
 }

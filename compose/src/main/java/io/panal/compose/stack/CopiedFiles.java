@@ -17,11 +17,11 @@ import java.util.Optional;
 /// The configs and secrets in which files beside the compose file travel to the nodes.
 final class CopiedFiles {
     /// Leaves room for the hash of a version.
-    private static final int LONGEST_NAME = 55;
+    private static final int NAME_LENGTH_MAX = 55;
 
     private static final int HASH_DIGITS = 6;
-    private static final int READ_AND_RUN = 05;
-    private static final int OTHERS_WRITE = 022;
+    private static final int READ_EXECUTE_BITS = 05;
+    private static final int GROUP_OTHER_WRITE_BITS = 022;
 
     private final List<Copy> copies = new ArrayList<>();
 
@@ -53,10 +53,10 @@ final class CopiedFiles {
     /// An owner matters only if it may read or run more than all others. Without it, each user's checkout is
     /// the same.
     private static Entry normalizeOwnership(Entry entry) {
-        boolean matters = (entry.mode() >> 6 & ~entry.mode() & READ_AND_RUN) != 0
-                || (entry.mode() >> 3 & ~entry.mode() & READ_AND_RUN) != 0;
+        boolean matters = (entry.mode() >> 6 & ~entry.mode() & READ_EXECUTE_BITS) != 0
+                || (entry.mode() >> 3 & ~entry.mode() & READ_EXECUTE_BITS) != 0;
         // The copy is read-only, so it does not matter whom the checkout's umask has allowed to write.
-        int mode = entry.mode() & ~OTHERS_WRITE;
+        int mode = entry.mode() & ~GROUP_OTHER_WRITE_BITS;
         return new Entry(
                 entry.path(), entry.kind(), mode, matters ? entry.owner() : PackedFiles.Owner.ROOT, entry.content());
     }
@@ -85,9 +85,9 @@ final class CopiedFiles {
         boolean isTaken = copies.stream().anyMatch(copy -> copy.name().equalsIgnoreCase(plain))
                 || project.configs().defines(plain)
                 || project.secrets().defines(plain);
-        return !isTaken && plain.length() <= LONGEST_NAME
+        return !isTaken && plain.length() <= NAME_LENGTH_MAX
                 ? plain
-                : plain.substring(0, Math.min(plain.length(), LONGEST_NAME - HASH_DIGITS - 1)) + "-"
+                : plain.substring(0, Math.min(plain.length(), NAME_LENGTH_MAX - HASH_DIGITS - 1)) + "-"
                         + Hashes.hex(mount).substring(0, HASH_DIGITS);
     }
 

@@ -81,7 +81,7 @@ final class DeploySection {
 
     private static Optional<Double> parseRatio(String text) {
         return text.matches("[01]?(?:\\.[0-9]{0,9})?") && !text.matches("\\.?")
-                ? Optional.of(Double.parseDouble(text)).filter(share -> share <= 1)
+                ? Optional.of(Double.parseDouble(text)).filter(ratio -> ratio <= 1)
                 : Optional.empty();
     }
 

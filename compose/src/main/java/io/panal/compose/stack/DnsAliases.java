@@ -12,15 +12,15 @@ import java.util.TreeSet;
 /// name.
 final class DnsAliases {
     /// The names, by service.
-    private final Map<String, Set<String>> names = new TreeMap<>();
+    private final Map<String, Set<String>> aliasesByService = new TreeMap<>();
 
     /// The service that has each name.
-    private final Map<String, String> owners = new TreeMap<>();
+    private final Map<String, String> serviceByDnsName = new TreeMap<>();
 
     /// @param services the services, by their names
     static DnsAliases of(SequencedMap<String, ProjectPart> services) {
         var links = new DnsAliases();
-        services.keySet().forEach(name -> links.owners.put(name, name));
+        services.keySet().forEach(name -> links.serviceByDnsName.put(name, name));
         services.forEach((name, part) -> {
             part.text("container_name").ifPresent(alias -> links.add(name, alias, part, "container_name"));
             for (String text : part.texts("links")) {
@@ -36,15 +36,15 @@ final class DnsAliases {
     }
 
     private void add(String service, String alias, ProjectPart part, String key) {
-        String owner = owners.putIfAbsent(alias, service);
+        String owner = serviceByDnsName.putIfAbsent(alias, service);
         if (owner != null && !owner.equals(service)) {
             part.warn(key, "service %s already has the name \"%s\", and keeps it".formatted(owner, alias));
         } else if (!alias.equals(service)) {
-            names.computeIfAbsent(service, _ -> new TreeSet<>()).add(alias);
+            aliasesByService.computeIfAbsent(service, _ -> new TreeSet<>()).add(alias);
         }
     }
 
     Set<String> aliasesOf(String service) {
-        return names.getOrDefault(service, Set.of());
+        return aliasesByService.getOrDefault(service, Set.of());
     }
 }

@@ -19,22 +19,22 @@ import java.util.function.Predicate;
 final class Extensions {
     private Extensions() {}
 
-    /// @param isThere whether the stack has a service or job with a name
-    static ServiceExtensions plan(ProjectPart service, Project project, Predicate<String> isThere) {
+    /// @param isInStack whether the stack has a service or job with a name
+    static ServiceExtensions plan(ProjectPart service, Project project, Predicate<String> isInStack) {
         Hooks hooks = new Hooks(hooks(service, "pre_start"), hooks(service, "post_start"), hooks(service, "pre_stop"));
         return new ServiceExtensions(
-                dependencies(service, project, isThere), hooks, schedule(service), HostOptions.plan(service));
+                dependencies(service, project, isInStack), hooks, schedule(service), HostOptions.plan(service));
     }
 
     private static Map<String, Dependency> dependencies(
-            ProjectPart service, Project project, Predicate<String> isThere) {
+            ProjectPart service, Project project, Predicate<String> isInStack) {
         Map<String, Dependency> dependencies = new TreeMap<>();
         service.partsByName("depends_on").forEach((name, dependency) -> {
             boolean isRequired = dependency.flag("required").orElse(true);
             Condition condition = dependency
                     .choice("condition", List.of(Condition.values()), Condition::word)
                     .orElse(Condition.SERVICE_STARTED);
-            if (isThere.test(name)) {
+            if (isInStack.test(name)) {
                 dependencies.put(
                         project.serviceName(name),
                         new Dependency(condition, Optional.of(isRequired), dependency.isTrue("restart")));
@@ -50,8 +50,8 @@ final class Extensions {
         return dependencies;
     }
 
-    private static List<Hook> hooks(ProjectPart service, String turn) {
-        return service.parts(turn).stream()
+    private static List<Hook> hooks(ProjectPart service, String phaseKey) {
+        return service.parts(phaseKey).stream()
                 .map(part -> new Hook(
                         part.texts("command"),
                         part.text("user").orElse(""),

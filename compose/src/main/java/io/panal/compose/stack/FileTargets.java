@@ -9,10 +9,10 @@ import java.util.Optional;
 
 /// The files in which a service finds its configs and secrets.
 final class FileTargets {
-    private static final int ALL_READ = 0444;
+    private static final int DEFAULT_FILE_MODE = 0444;
 
     /// The directory of secrets whose target is only a name.
-    private static final String SECRETS = "/run/secrets/";
+    private static final String SECRETS_DIRECTORY = "/run/secrets/";
 
     private FileTargets() {}
 
@@ -53,7 +53,7 @@ final class FileTargets {
     /// As the stock client writes it: only the name for a file in `/run/secrets`.
     private static String secretTarget(ProjectPart part) {
         String target = part.text("target").orElse(source(part));
-        String name = target.startsWith(SECRETS) ? target.substring(SECRETS.length()) : target;
+        String name = target.startsWith(SECRETS_DIRECTORY) ? target.substring(SECRETS_DIRECTORY.length()) : target;
         return name.isEmpty() || name.contains("/") ? target : name;
     }
 
@@ -62,6 +62,6 @@ final class FileTargets {
                 target,
                 part.text("uid").orElse("0"),
                 part.text("gid").orElse("0"),
-                part.fileMode("mode").orElse(ALL_READ));
+                part.fileMode("mode").orElse(DEFAULT_FILE_MODE));
     }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 /// Options of `docker run` that Docker's services lack, such as devices.
 final class HostOptions {
     private static final String GPU = "gpu";
-    private static final String DESCRIBED_BY_VENDOR = "[^/=]+/[^/=]+=[^/=]+";
+    private static final String CDI_DEVICE_NAME = "[^/=]+/[^/=]+=[^/=]+";
 
     private HostOptions() {}
 
@@ -27,12 +27,12 @@ final class HostOptions {
                 service.size("shm_size").orElse(0L));
     }
 
-    private static String namespaceMode(ProjectPart service, String key, List<String> known) {
-        String what = String.join(" or ", known) + "; services cannot share it with each other";
+    private static String namespaceMode(ProjectPart service, String key, List<String> allowedModes) {
+        String expected = String.join(" or ", allowedModes) + "; services cannot share it with each other";
         return service.read(
                         key,
-                        what,
-                        word -> Optional.of(word).filter(choice -> choice.isEmpty() || known.contains(choice)))
+                        expected,
+                        word -> Optional.of(word).filter(choice -> choice.isEmpty() || allowedModes.contains(choice)))
                 .orElse("");
     }
 
@@ -50,17 +50,17 @@ final class HostOptions {
     }
 
     private static boolean isCdiDevice(ProjectPart device) {
-        return device.text("source").orElse("").matches(DESCRIBED_BY_VENDOR);
+        return device.text("source").orElse("").matches(CDI_DEVICE_NAME);
     }
 
     private static List<DeviceRequest> requests(ProjectPart service) {
         List<DeviceRequest> requests = new ArrayList<>();
-        List<String> described = service.parts("devices").stream()
+        List<String> cdiDevices = service.parts("devices").stream()
                 .filter(HostOptions::isCdiDevice)
                 .map(part -> part.text("source").orElse(""))
                 .toList();
-        if (!described.isEmpty()) {
-            requests.add(new DeviceRequest("cdi", 0, described, List.of(), Map.of()));
+        if (!cdiDevices.isEmpty()) {
+            requests.add(new DeviceRequest("cdi", 0, cdiDevices, List.of(), Map.of()));
         }
         service.parts("gpus").forEach(part -> requests.add(request(part, true)));
         service.part("deploy")

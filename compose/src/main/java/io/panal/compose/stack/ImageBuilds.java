@@ -13,11 +13,11 @@ import java.util.TreeMap;
 /// The key `build` of a service.
 final class ImageBuilds {
     /// They change how fast an image is built or what is published about it, not what it contains.
-    private static final List<String> IGNORED = List.of("cache_from", "cache_to", "provenance", "sbom", "isolation");
+    private static final List<String> IGNORED_KEYS = List.of("cache_from", "cache_to", "provenance", "sbom", "isolation");
 
-    private static final List<String> REFUSED =
+    private static final List<String> UNSUPPORTED_KEYS =
             List.of("secrets", "ssh", "additional_contexts", "no_cache_filter", "entitlements", "ulimits");
-    private static final String INSTEAD =
+    private static final String UNSUPPORTED_MESSAGE =
             "a stack cannot build with it: set `image`, and run `docker compose build` on a manager first";
 
     private ImageBuilds() {}
@@ -55,12 +55,12 @@ final class ImageBuilds {
     }
 
     private static void checkKeys(ProjectPart section) {
-        IGNORED.stream()
+        IGNORED_KEYS.stream()
                 .filter(section::has)
                 .forEach(key -> section.warn(key, "it has no effect on the build of a stack"));
-        REFUSED.stream().filter(section::has).forEach(key -> section.reportError(key, INSTEAD));
+        UNSUPPORTED_KEYS.stream().filter(section::has).forEach(key -> section.reportError(key, UNSUPPORTED_MESSAGE));
         if (section.isTrue("privileged")) {
-            section.reportError("privileged", INSTEAD);
+            section.reportError("privileged", UNSUPPORTED_MESSAGE);
         }
         if (section.texts("platforms").size() > 1) {
             section.reportError("platforms", "a stack builds for one platform: name only that of the nodes");

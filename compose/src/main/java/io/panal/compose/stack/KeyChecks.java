@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /// Finds the keys of a project that are refused, ignored or unknown.
 final class KeyChecks {
-    private static final List<String> NOTHING = List.of("false", "0");
+    private static final List<String> NO_OP_VALUES = List.of("false", "0");
 
     private final PlanDiagnostics findings;
 
@@ -22,23 +22,23 @@ final class KeyChecks {
         new KeyChecks(root.findings()).checkTree(root.mapping(), "", "");
     }
 
-    /// @param above the path of the tree in the table
+    /// @param tablePath the path of the tree in the table
     /// @param path the path of the tree in the file
-    private void checkTree(Tree tree, String above, String path) {
+    private void checkTree(Tree tree, String tablePath, String path) {
         switch (tree) {
             case Scalar _ -> {}
             case Sequence sequence -> {
                 for (int i = 0; i < sequence.items().size(); i++) {
-                    checkTree(sequence.items().get(i), above, "%s[%d]".formatted(path, i));
+                    checkTree(sequence.items().get(i), tablePath, "%s[%d]".formatted(path, i));
                 }
             }
             case Mapping mapping ->
                 mapping.entries().forEach((name, entry) -> {
                     String below = path.isEmpty() ? name : path + "." + name;
                     if (!name.startsWith("x-")) {
-                        checkEntry(entry, Treatments.childPath(above, name), below);
+                        checkEntry(entry, Treatments.childPath(tablePath, name), below);
                     } else if (name.matches("(?i)x-panal([.].*)?")
-                            || (name.startsWith("x-panal-") && !path.isEmpty() && !isPlatformKey(above, name))) {
+                            || (name.startsWith("x-panal-") && !path.isEmpty() && !isPlatformKey(tablePath, name))) {
                         findings.addWarning(new Problem(
                                 entry.place(),
                                 below,
@@ -76,7 +76,7 @@ final class KeyChecks {
 
     private static boolean isDefaultValue(Scalar scalar, Treatment treatment) {
         return treatment.defaultValues().isEmpty()
-                ? scalar.form() == Scalar.Form.PLAIN && NOTHING.contains(scalar.text())
+                ? scalar.form() == Scalar.Form.PLAIN && NO_OP_VALUES.contains(scalar.text())
                 : treatment.defaultValues().contains(scalar.text());
     }
 

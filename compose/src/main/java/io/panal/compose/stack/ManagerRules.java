@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 
 /// Applies the managers' rules to a plan, so that errors have a line and appear before anything is created.
 final class ManagerRules {
-    private static final String PLANNED = "planned";
+    private static final String PLACEHOLDER_ID = "planned";
 
     private ManagerRules() {}
 
-    /// @param mounted the mounts of the services before this one, by volume; gets those of this one too
-    static void check(ServiceSpec spec, Map<String, List<VolumeUse>> mounted, Project project) {
+    /// @param usesByVolume the mounts of the services before this one, by volume; gets those of this one too
+    static void check(ServiceSpec spec, Map<String, List<VolumeUse>> usesByVolume, Project project) {
         String name = Stream.of("services", "jobs")
                 .flatMap(section -> project.root().partsByName(section).keySet().stream())
                 .filter(key -> project.serviceName(key).equals(spec.name()))
@@ -31,13 +31,13 @@ final class ManagerRules {
         String kind = project.root().part("services").has(name) ? "services" : "jobs";
         ServiceRules.refusal(withPlaceholderIds(spec))
                 .or(() -> LabelErrors.of(spec).stream().findFirst().map(LabelError::message))
-                .or(() -> findVolumeLabelConflict(spec, mounted))
+                .or(() -> findVolumeLabelConflict(spec, usesByVolume))
                 .ifPresent(reason -> project.root().part(kind).reportError(name, reason));
     }
 
-    private static Optional<String> findVolumeLabelConflict(ServiceSpec spec, Map<String, List<VolumeUse>> mounted) {
+    private static Optional<String> findVolumeLabelConflict(ServiceSpec spec, Map<String, List<VolumeUse>> usesByVolume) {
         for (VolumeUse use : StackPlan.volumes(spec)) {
-            List<VolumeUse> uses = mounted.computeIfAbsent(
+            List<VolumeUse> uses = usesByVolume.computeIfAbsent(
                     use.name().replace(StackPlan.UNKNOWN_ID, spec.name()), _ -> new ArrayList<>());
             uses.add(use);
             Optional<LabelError> error = LabelErrors.findConflict(uses);
@@ -77,10 +77,10 @@ final class ManagerRules {
     private static ContainerSpec withPlaceholderIds(ContainerSpec container) {
         return container.withSecretsAndConfigs(
                 container.secrets().stream()
-                        .map(secret -> new SecretReference(secret.file(), PLANNED, secret.secretName()))
+                        .map(secret -> new SecretReference(secret.file(), PLACEHOLDER_ID, secret.secretName()))
                         .toList(),
                 container.configs().stream()
-                        .map(config -> new ConfigReference(config.file(), PLANNED, config.configName()))
+                        .map(config -> new ConfigReference(config.file(), PLACEHOLDER_ID, config.configName()))
                         .toList());
     }
 }

@@ -85,13 +85,13 @@ final class Networks {
 
     /// The networks of a service.
     ///
-    /// @param further additional names of the service
-    static List<NetworkTarget> planAttachments(ProjectPart part, Project project, String service, Set<String> further) {
-        List<String> names = new ArrayList<>(further);
+    /// @param extraAliases additional names of the service
+    static List<NetworkTarget> planAttachments(ProjectPart part, Project project, String service, Set<String> extraAliases) {
+        List<String> names = new ArrayList<>(extraAliases);
         names.add(service);
         List<NetworkTarget> targets = new ArrayList<>();
         part.text("network_mode").ifPresent(mode -> {
-            if (NetworkSpec.OF_NODE.contains(mode)) {
+            if (NetworkSpec.PREDEFINED_DRIVERS.contains(mode)) {
                 targets.add(new NetworkTarget(mode, List.of(), Map.of()));
             } else {
                 part.reportError("network_mode", unsupportedModeMessage(mode));
@@ -114,7 +114,7 @@ final class Networks {
 
     private static NetworkTarget target(String network, ProjectPart attachment, List<String> names) {
         List<String> aliases = new ArrayList<>(attachment.texts("aliases"));
-        if (!NetworkSpec.OF_NODE.contains(network)) {
+        if (!NetworkSpec.PREDEFINED_DRIVERS.contains(network)) {
             boolean hasItsName = attachment.flag("use_service_name_alias").orElse(true);
             aliases.addAll(hasItsName ? names : names.subList(0, names.size() - 1));
         }

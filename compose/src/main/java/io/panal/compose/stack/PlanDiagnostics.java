@@ -8,12 +8,12 @@ import java.util.List;
 
 /// Errors and warnings found while a stack is planned.
 final class PlanDiagnostics {
-    private static final Comparator<Problem> AS_IN_THE_FILE = Comparator.comparing(
+    private static final Comparator<Problem> BY_SOURCE_POSITION = Comparator.comparing(
                     Problem::place, Comparator.comparing(Place::file))
             .thenComparing(Problem::place, Comparator.comparingInt(Place::line).thenComparingInt(Place::column));
 
     private final List<Problem> problems = new ArrayList<>();
-    private final List<Problem> remarks = new ArrayList<>();
+    private final List<Problem> warnings = new ArrayList<>();
 
     /// Adds an error: the plan is refused.
     void addError(Problem problem) {
@@ -22,14 +22,14 @@ final class PlanDiagnostics {
 
     /// Adds a warning.
     void addWarning(Problem remark) {
-        remarks.add(remark);
+        warnings.add(remark);
     }
 
     List<Problem> problems() {
-        return problems.stream().distinct().sorted(AS_IN_THE_FILE).toList();
+        return problems.stream().distinct().sorted(BY_SOURCE_POSITION).toList();
     }
 
     List<Problem> warnings() {
-        return remarks.stream().distinct().sorted(AS_IN_THE_FILE).toList();
+        return warnings.stream().distinct().sorted(BY_SOURCE_POSITION).toList();
     }
 }

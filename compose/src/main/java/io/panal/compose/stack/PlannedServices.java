@@ -26,22 +26,22 @@ final class PlannedServices {
     private final Project project;
 
     /// Services and jobs by name.
-    private final SequencedMap<String, ProjectPart> all;
+    private final SequencedMap<String, ProjectPart> definitions;
 
     private final Set<String> jobs;
-    private final DnsAliases links;
+    private final DnsAliases aliases;
 
     /// Services whose completion others wait for.
-    private final Set<String> completing;
+    private final Set<String> awaitedToComplete;
 
     private PlannedServices(Project project) {
         this.project = project;
-        all = new LinkedHashMap<>(project.root().partsByName("services"));
-        links = DnsAliases.of(all);
+        definitions = new LinkedHashMap<>(project.root().partsByName("services"));
+        aliases = DnsAliases.of(definitions);
         SequencedMap<String, ProjectPart> scheduled = scheduledJobs(project.root());
         jobs = scheduled.keySet();
-        all.putAll(scheduled);
-        completing = all.values().stream()
+        definitions.putAll(scheduled);
+        awaitedToComplete = definitions.values().stream()
                 .flatMap(part -> part.partsByName("depends_on").entrySet().stream())
                 .filter(entry -> entry.getValue()
                         .text("condition")
@@ -71,14 +71,14 @@ final class PlannedServices {
         return scheduled;
     }
 
-    static List<ServiceSpec> plan(Project project, Consumer<StackPlan.Pin> pinned, Consumer<ImageBuild> built) {
+    static List<ServiceSpec> plan(Project project, Consumer<StackPlan.Pin> onPin, Consumer<ImageBuild> onBuild) {
         var services = new PlannedServices(project);
         SequencedMap<String, ServiceSpec> planned = new LinkedHashMap<>();
-        services.all.forEach((name, part) -> {
+        services.definitions.forEach((name, part) -> {
             var binds = new BindMounts(project.serviceName(name), part, project);
             planned.put(name, services.plan(name, part, binds));
-            binds.pin().ifPresent(pinned);
-            ImageBuilds.plan(services.image(name, part), part, project.client()).ifPresent(built);
+            binds.pin().ifPresent(onPin);
+            ImageBuilds.plan(services.image(name, part), part, project.client()).ifPresent(onBuild);
         });
         StackPorts.reportConflicts(planned, project.root().part("services"));
         StackRoutes.reportConflicts(planned, project.root().part("services"));
@@ -88,12 +88,12 @@ final class PlannedServices {
     }
 
     private ServiceSpec plan(String name, ProjectPart part, BindMounts binds) {
-        all.keySet().stream()
+        definitions.keySet().stream()
                 .filter(other ->
                         !other.equals(name) && project.serviceName(other).equals(project.serviceName(name)))
                 .forEach(other ->
                         part.reportError("it would have the same name in the swarm as %s: rename one".formatted(other)));
-        boolean completes = completing.contains(name) || jobs.contains(name);
+        boolean completes = awaitedToComplete.contains(name) || jobs.contains(name);
         Mode mode = DeploySection.mode(part, completes);
         ProjectPart deploy = part.part("deploy");
         if (jobs.contains(name) && (mode instanceof Mode.Replicated || mode instanceof Mode.Global)) {
@@ -118,7 +118,7 @@ final class PlannedServices {
     }
 
     private Map<String, String> labels(String name, ProjectPart part) {
-        ServiceExtensions extensions = Extensions.plan(part, project, all::containsKey);
+        ServiceExtensions extensions = Extensions.plan(part, project, definitions::containsKey);
         Map<String, String> labels =
                 new TreeMap<>(project.withStackLabel(part.part("deploy").stringMap("labels")));
         labels.put(StackPlan.IMAGE_LABEL, image(name, part));
@@ -134,7 +134,7 @@ final class PlannedServices {
                 Optional.of(ResourceSection.plan(part)),
                 RestartSection.plan(part, completes),
                 Optional.of(DeploySection.placement(part, binds.pin())),
-                Networks.planAttachments(part, project, name, links.aliasesOf(name)),
+                Networks.planAttachments(part, project, name, aliases.aliasesOf(name)),
                 logDriver(part),
                 0,
                 "");
@@ -143,11 +143,11 @@ final class PlannedServices {
     private static Optional<LogDriver> logDriver(ProjectPart part) {
         ProjectPart logging = part.part("logging");
         String driver = logging.text("driver").orElse("");
-        if (!List.of("", "none").contains(driver) && !Drivers.OF_LOGS.contains(driver)) {
+        if (!List.of("", "none").contains(driver) && !Drivers.LOG_DRIVERS.contains(driver)) {
             logging.reportError(
                     "driver",
                     "Panal has no log driver \"%s\", and no plugins: use %s or none"
-                            .formatted(driver, String.join(", ", Drivers.OF_LOGS)));
+                            .formatted(driver, String.join(", ", Drivers.LOG_DRIVERS)));
         }
         return part.has("logging") ? Optional.of(new LogDriver(driver, logging.stringMap("options"))) : Optional.empty();
     }

@@ -12,8 +12,8 @@ import java.util.Optional;
 
 /// Security options and capabilities of a service.
 final class Privileges {
-    private static final int LONGEST_PROFILE_BYTES = 1 << 20;
-    private static final String ALL = "ALL";
+    private static final int SECCOMP_PROFILE_BYTES_MAX = 1 << 20;
+    private static final String ALL_CAPABILITIES = "ALL";
     private static final String UNCONFINED = "unconfined";
 
     private final ProjectPart service;
@@ -52,15 +52,15 @@ final class Privileges {
         }
     }
 
-    private void reportUnsupported(String option, String instead) {
-        service.reportError("security_opt", "\"%s\" is not available for services: %s".formatted(option, instead));
+    private void reportUnsupported(String option, String advice) {
+        service.reportError("security_opt", "\"%s\" is not available for services: %s".formatted(option, advice));
     }
 
     private Optional<Profile> loadSeccompProfile(String value) {
         if (value.equals(UNCONFINED)) {
             return Optional.of(new Profile(UNCONFINED, ""));
         }
-        if (project.files().read(value, LONGEST_PROFILE_BYTES) instanceof Result.Content content) {
+        if (project.files().read(value, SECCOMP_PROFILE_BYTES_MAX) instanceof Result.Content content) {
             return Optional.of(new Profile("custom", Base64.getEncoder().encodeToString(content.bytes())));
         }
         service.reportError("security_opt", "cannot read the seccomp profile %s".formatted(value));
@@ -102,10 +102,10 @@ final class Privileges {
     private static List<String> capabilities(ProjectPart service, String key) {
         List<String> names = service.texts(key).stream()
                 .map(name -> name.strip().toUpperCase(Locale.ROOT))
-                .map(name -> name.equals(ALL) || name.startsWith("CAP_") ? name : "CAP_" + name)
+                .map(name -> name.equals(ALL_CAPABILITIES) || name.startsWith("CAP_") ? name : "CAP_" + name)
                 .distinct()
                 .sorted(Comparator.naturalOrder())
                 .toList();
-        return names.contains(ALL) ? List.of(ALL) : names;
+        return names.contains(ALL_CAPABILITIES) ? List.of(ALL_CAPABILITIES) : names;
     }
 }

@@ -51,8 +51,8 @@ record Project(
         return fullName(service.replace('.', '-'));
     }
 
-    Map<String, String> withStackLabel(Map<String, String> given) {
-        return networks.withStackLabel(given);
+    Map<String, String> withStackLabel(Map<String, String> labels) {
+        return networks.withStackLabel(labels);
     }
 
     /// Makes the secret that a label names a part of the stack. Managers try the stack's prefix themselves, so the

@@ -13,22 +13,22 @@ import java.util.TreeSet;
 final class ProjectObjects {
     private final String stack;
     private final String kind;
-    private final SequencedMap<String, ProjectPart> parts;
+    private final SequencedMap<String, ProjectPart> definitions;
     private final TreeSet<String> used = new TreeSet<>();
-    private final Map<String, Place> expected = new TreeMap<>();
+    private final Map<String, Place> undeclaredExternals = new TreeMap<>();
 
     /// @param kind the top-level key, such as `networks`
     ProjectObjects(String stack, ProjectPart project, String kind) {
         this.stack = stack;
         this.kind = kind;
-        parts = project.partsByName(kind);
+        definitions = project.partsByName(kind);
     }
 
     /// Finds a definition and marks it as used; the stack creates only those that are used.
     ///
     /// @param key the key of `from` that names the definition
     Optional<ProjectPart> resolveReference(String name, ProjectPart from, String key) {
-        Optional<ProjectPart> found = Optional.ofNullable(parts.get(name));
+        Optional<ProjectPart> found = Optional.ofNullable(definitions.get(name));
         if (found.isEmpty()) {
             from.reportError(key, "\"%s\" is not defined: add it to the top-level `%s`".formatted(name, kind));
         }
@@ -38,19 +38,19 @@ final class ProjectObjects {
 
     /// Notes an object that the file uses without a definition, so it must exist already.
     void requireExisting(String fullName, Place place) {
-        expected.putIfAbsent(fullName, place);
+        undeclaredExternals.putIfAbsent(fullName, place);
     }
 
     /// The name in the swarm: from the file, or with the stack's name, such as `shop_data`.
     String fullName(String name) {
-        return Optional.ofNullable(parts.get(name))
+        return Optional.ofNullable(definitions.get(name))
                 .flatMap(part -> part.text("name").or(() -> isExternal(part) ? Optional.of(name) : Optional.empty()))
                 .orElse(stack + "_" + name);
     }
 
     /// Whether a definition has this name in the swarm.
     boolean defines(String fullName) {
-        return parts.keySet().stream().anyMatch(name -> fullName(name).equalsIgnoreCase(fullName));
+        return definitions.keySet().stream().anyMatch(name -> fullName(name).equalsIgnoreCase(fullName));
     }
 
     /// Whether it exists already, created outside this stack.
@@ -64,18 +64,18 @@ final class ProjectObjects {
     }
 
     /// The used definitions that must exist already.
-    List<ExternalObject> externalObjects(ExternalObject.Kind as) {
-        Map<String, Place> all = new TreeMap<>(expected);
+    List<ExternalObject> externalObjects(ExternalObject.Kind objectKind) {
+        Map<String, Place> all = new TreeMap<>(undeclaredExternals);
         used.stream()
                 .filter(name -> isExternal(definition(name)))
                 .forEach(name -> all.put(fullName(name), definition(name).mapping().place()));
         return all.entrySet().stream()
-                .map(each -> new ExternalObject(as, each.getKey(), each.getValue()))
+                .map(entry -> new ExternalObject(objectKind, entry.getKey(), entry.getValue()))
                 .toList();
     }
 
     ProjectPart definition(String name) {
-        ProjectPart part = parts.get(name);
+        ProjectPart part = definitions.get(name);
         if (part == null) {
             throw new IllegalArgumentException("%s has no %s".formatted(kind, name));
         }
@@ -87,8 +87,8 @@ final class ProjectObjects {
         return withStackLabel(definition.stringMap("labels"));
     }
 
-    Map<String, String> withStackLabel(Map<String, String> given) {
-        Map<String, String> labels = new TreeMap<>(given);
+    Map<String, String> withStackLabel(Map<String, String> ownLabels) {
+        Map<String, String> labels = new TreeMap<>(ownLabels);
         labels.put(StackPlan.LABEL, stack);
         return labels;
     }

@@ -47,8 +47,8 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
     }
 
     /// Reports a warning about a key.
-    void warn(String key, String what) {
-        findings.addWarning(new Problem(place(key), pathOf(key), what));
+    void warn(String key, String message) {
+        findings.addWarning(new Problem(place(key), pathOf(key), message));
     }
 
     Optional<String> text(String key) {
@@ -110,13 +110,13 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
                         : Optional.empty());
     }
 
-    /// @param what the expected value, for the error message
-    /// @param reading returns empty if the text is invalid
-    <T> Optional<T> read(String key, String what, Function<String, Optional<T>> reading) {
+    /// @param expected the expected value, for the error message
+    /// @param parser returns empty if the text is invalid
+    <T> Optional<T> read(String key, String expected, Function<String, Optional<T>> parser) {
         return text(key).flatMap(text -> {
-            Optional<T> found = reading.apply(text);
+            Optional<T> found = parser.apply(text);
             if (found.isEmpty()) {
-                reportError(key, "\"%s\" is not %s".formatted(text, what));
+                reportError(key, "\"%s\" is not %s".formatted(text, expected));
             }
             return found;
         });
@@ -124,14 +124,14 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
 
     /// One of several values.
     ///
-    /// @param word returns the word for a value in the file
-    <E> Optional<E> choice(String key, List<E> values, Function<E, String> word) {
-        String what = values.stream().map(word).collect(Collectors.joining(" or "));
+    /// @param spelling returns the word for a value in the file
+    <E> Optional<E> choice(String key, List<E> values, Function<E, String> spelling) {
+        String expected = values.stream().map(spelling).collect(Collectors.joining(" or "));
         return read(
                 key,
-                what,
+                expected,
                 text -> values.stream()
-                        .filter(value -> word.apply(value).equals(text))
+                        .filter(value -> spelling.apply(value).equals(text))
                         .findFirst());
     }
 

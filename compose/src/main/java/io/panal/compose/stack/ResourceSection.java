@@ -12,8 +12,8 @@ import java.util.function.BiFunction;
 
 /// Resource limits and reservations of a service, from `deploy.resources` or from older keys such as `mem_limit`.
 final class ResourceSection {
-    private static final long USUAL_CPU_PERIOD = 100_000;
-    private static final long NANO = 1_000_000_000;
+    private static final long DEFAULT_CPU_PERIOD_MICROS = 100_000;
+    private static final long NANO_CPUS_PER_CORE = 1_000_000_000;
 
     private final ProjectPart service;
     private final ProjectPart limits;
@@ -29,10 +29,10 @@ final class ResourceSection {
     static ResourceRequirements plan(ProjectPart service) {
         var amounts = new ResourceSection(service);
         Limit limit = amounts.planLimit();
-        Resources kept = amounts.planReservation();
+        Resources reservation = amounts.planReservation();
         return new ResourceRequirements(
                 Optional.of(limit).filter(limits -> !limits.equals(new Limit(0, 0, 0))),
-                Optional.of(kept).filter(reserved -> !reserved.equals(new Resources(0, 0, List.of()))),
+                Optional.of(reservation).filter(reserved -> !reserved.equals(new Resources(0, 0, List.of()))),
                 amounts.swapBytes(limit.memoryBytes()),
                 service.number("mem_swappiness"));
     }
@@ -49,27 +49,27 @@ final class ResourceSection {
 
     /// `cpu_quota` microseconds of each `cpu_period`.
     private Optional<Long> nanoCpusFromQuota() {
-        long period = service.number("cpu_period").filter(micros -> micros > 0).orElse(USUAL_CPU_PERIOD);
+        long period = service.number("cpu_period").filter(micros -> micros > 0).orElse(DEFAULT_CPU_PERIOD_MICROS);
         return service.number("cpu_quota")
                 .filter(quota -> quota > 0)
                 .map(quota -> BigInteger.valueOf(quota)
-                        .multiply(BigInteger.valueOf(NANO))
+                        .multiply(BigInteger.valueOf(NANO_CPUS_PER_CORE))
                         .divide(BigInteger.valueOf(period))
                         .longValue());
     }
 
     private Resources planReservation() {
-        List<GenericResource> things = reservations.parts("generic_resources").stream()
+        List<GenericResource> genericResources = reservations.parts("generic_resources").stream()
                 .map(part -> part.part("discrete_resource_spec"))
                 .map(part -> new GenericResource.Discrete(
                         part.text("kind").orElse(""), part.number("value").orElse(0L)))
-                .map(thing -> new GenericResource(Optional.empty(), Optional.of(thing)))
+                .map(resource -> new GenericResource(Optional.empty(), Optional.of(resource)))
                 .toList();
         return new Resources(
                 reservations.nanoCpus("cpus").orElse(0L),
                 readWithLegacyKey(reservations, "memory", "mem_reservation", ProjectPart::size)
                         .orElse(0L),
-                things);
+                genericResources);
     }
 
     /// Compose counts memory and swap together; a service counts swap alone.
@@ -87,12 +87,12 @@ final class ResourceSection {
 
     /// The value of either of two keys that mean the same.
     private <T> Optional<T> readWithLegacyKey(
-            ProjectPart newer, String key, String older, BiFunction<ProjectPart, String, Optional<T>> reading) {
-        Optional<T> said = reading.apply(newer, key);
-        Optional<T> alsoSaid = reading.apply(service, older);
-        if (said.isPresent() && alsoSaid.isPresent() && !said.equals(alsoSaid)) {
-            service.reportError(older, "it differs from `%s.%s`: remove one of them".formatted(newer.path(), key));
+            ProjectPart section, String key, String legacyKey, BiFunction<ProjectPart, String, Optional<T>> reader) {
+        Optional<T> value = reader.apply(section, key);
+        Optional<T> legacyValue = reader.apply(service, legacyKey);
+        if (value.isPresent() && legacyValue.isPresent() && !value.equals(legacyValue)) {
+            service.reportError(legacyKey, "it differs from `%s.%s`: remove one of them".formatted(section.path(), key));
         }
-        return said.or(() -> alsoSaid);
+        return value.or(() -> legacyValue);
     }
 }

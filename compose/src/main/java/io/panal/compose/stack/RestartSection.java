@@ -14,16 +14,16 @@ final class RestartSection {
     /// @param completes whether other services wait for its completion
     static Optional<RestartPolicy> plan(ProjectPart service, boolean completes) {
         ProjectPart deploy = service.part("deploy");
-        Optional<RestartPolicy> simple = readRestartKey(service);
+        Optional<RestartPolicy> fromRestartKey = readRestartKey(service);
         Optional<RestartPolicy> policy =
-                deploy.has("restart_policy") ? Optional.of(policy(deploy.part("restart_policy"))) : simple;
-        if (simple.isPresent() && !condition(simple).equals(condition(policy))) {
+                deploy.has("restart_policy") ? Optional.of(policy(deploy.part("restart_policy"))) : fromRestartKey;
+        if (fromRestartKey.isPresent() && !condition(fromRestartKey).equals(condition(policy))) {
             service.warn("restart", "`deploy.restart_policy` replaces it: set `condition` there");
         }
-        boolean never = policy.flatMap(RestartPolicy::condition)
+        boolean neverCompletes = policy.flatMap(RestartPolicy::condition)
                 .filter(Condition.ANY::equals)
                 .isPresent();
-        if (completes && never) {
+        if (completes && neverCompletes) {
             service.reportError(
                     deploy.has("restart_policy") ? "deploy" : "restart",
                     "another service waits for its completion, but a service that always restarts never completes: use on-failure");

@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 
 /// The environment variables of a service.
 final class ServiceEnvironment {
-    private static final Pattern BRACES = Pattern.compile("\\{\\{(?!-?\\s*(?:index\\s+)?\\.(?:Service|Node|Task)\\b)");
-    private static final String AS_TYPED = Matcher.quoteReplacement("{{\"{{\"}}");
+    private static final Pattern FOREIGN_TEMPLATE_START = Pattern.compile("\\{\\{(?!-?\\s*(?:index\\s+)?\\.(?:Service|Node|Task)\\b)");
+    private static final String ESCAPED_BRACES = Matcher.quoteReplacement("{{\"{{\"}}");
 
     private ServiceEnvironment() {}
 
@@ -24,7 +24,7 @@ final class ServiceEnvironment {
 
     /// A swarm would refuse a template for the container's own program, such as `{{json .}}`, but compose takes it.
     private static String escapeForeignTemplates(String variable, ProjectPart service) {
-        String escaped = BRACES.matcher(variable).replaceAll(AS_TYPED);
+        String escaped = FOREIGN_TEMPLATE_START.matcher(variable).replaceAll(ESCAPED_BRACES);
         if (!escaped.equals(variable)) {
             service.part("environment")
                     .warn(

@@ -2,7 +2,7 @@ package io.panal.compose.stack;
 
 /// What a stack does with each key of a service, in the format of [Treatments].
 final class ServiceTreatments {
-    private static final String CONTAINER = """
+    private static final String CONTAINER_ROWS = """
             annotations | refused | services have no annotations: use `labels`
             attach | not needed | it only affects the output of `docker compose up`
             blkio_config | refused | services cannot limit disk access: remove it
@@ -57,7 +57,7 @@ final class ServiceTreatments {
             uts | refused | containers have their own UTS namespace: to use the node's name, set `hostname: "{{.Node.Hostname}}"`
             """;
 
-    private static final String FILES = """
+    private static final String MOUNT_ROWS = """
             configs: source target uid gid mode | honoured | configs as files in the container
             secrets: source target uid gid mode | honoured | secrets as files, in `/run/secrets` unless `target` is a path
             volumes: source target read_only | honoured | what the container mounts, where, and whether it can write there; the files of a relative source are copied to the nodes, or the service is pinned
@@ -72,7 +72,7 @@ final class ServiceTreatments {
             volumes_from | refused | define a volume in the top-level `volumes`, and mount it in both services
             """;
 
-    private static final String NETWORKS = """
+    private static final String NETWORK_ROWS = """
             expose | not needed | services on the same network reach each other on all ports
             external_links | refused | connect both services to the same network, and set `aliases` there
             links | honoured | additional DNS names of other services
@@ -87,7 +87,7 @@ final class ServiceTreatments {
             ports: host_ip | honoured | the port is published only on this address, by the nodes that have it; with `127.0.0.1` each node reaches the service, and no other host does
             """;
 
-    private static final String LIFE = """
+    private static final String LIFECYCLE_ROWS = """
             build | honoured | without `image`, or with `pull_policy: build`, each deployment [builds the image](stacks.md#images-that-the-stack-builds) and the nodes share it
             depends_on.*: condition required restart | honoured | tasks wait for other services, when they first start and in updates
             develop | ignored | only `docker compose watch` uses it
@@ -107,7 +107,7 @@ final class ServiceTreatments {
             scale | honoured | like `deploy.replicas`
             """;
 
-    private static final String DEPLOY = """
+    private static final String DEPLOY_ROWS = """
             deploy: mode replicas | honoured | type of the service and number of tasks; without `mode`, a service with dependents that wait for its completion is a job
             deploy: endpoint_mode | honoured | `vip` or `dnsrr`
             deploy: labels | honoured | labels of the service
@@ -121,7 +121,7 @@ final class ServiceTreatments {
             deploy.rollback_config: parallelism delay failure_action monitor max_failure_ratio order | honoured | how a rollback replaces tasks
             """;
 
-    static final String TABLE = CONTAINER + FILES + NETWORKS + LIFE + DEPLOY;
+    static final String TABLE = CONTAINER_ROWS + MOUNT_ROWS + NETWORK_ROWS + LIFECYCLE_ROWS + DEPLOY_ROWS;
 
     private ServiceTreatments() {}
 }

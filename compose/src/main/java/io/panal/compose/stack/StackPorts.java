@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 /// The ports that a service publishes.
 final class StackPorts {
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,5})(?:-([0-9]{1,5}))?");
-    private static final int LARGEST = 65_535;
+    private static final int PORT_MAX = 65_535;
 
     /// Both ends are included.
     private record Range(int first, int last) {
@@ -34,7 +34,7 @@ final class StackPorts {
             }
             int first = Integer.parseInt(found.group(1));
             int last = found.group(2) == null ? first : Integer.parseInt(found.group(2));
-            return first <= last && last <= LARGEST ? Optional.of(new Range(first, last)) : Optional.empty();
+            return first <= last && last <= PORT_MAX ? Optional.of(new Range(first, last)) : Optional.empty();
         }
     }
 
@@ -80,7 +80,7 @@ final class StackPorts {
     private static List<PortConfig> expandPortRange(ProjectPart part) {
         Range target = range(part, "target").orElse(new Range(0, 0));
         Range published = range(part, "published").orElse(new Range(0, target.length() - 1));
-        boolean isOpen = !part.has("published");
+        boolean isDynamic = !part.has("published");
         if (target.length() != published.length() && target.length() != 1) {
             part.reportError(
                     "published",
@@ -90,7 +90,7 @@ final class StackPorts {
         List<PortConfig> ports = new ArrayList<>();
         for (int i = 0; i < published.length(); i++) {
             int targetPort = Math.min(target.first() + i, target.last());
-            ports.add(new PortConfig(name, protocol(part), targetPort, isOpen ? 0 : published.first() + i, mode(part)));
+            ports.add(new PortConfig(name, protocol(part), targetPort, isDynamic ? 0 : published.first() + i, mode(part)));
         }
         return ports;
     }

@@ -19,10 +19,10 @@ import java.util.regex.Pattern;
 
 /// The routes of a stack's services.
 final class StackRoutes {
-    private static final String KEY = "x-ports";
+    private static final String PORTS_EXTENSION_KEY = "x-ports";
 
     /// uncloud's form for a name with HTTPS (its documentation, "Publishing services").
-    private static final Pattern HTTPS = Pattern.compile("([^:/]*[A-Za-z][^:/]*:[0-9]+)(/https)?");
+    private static final Pattern HTTPS_ENTRY = Pattern.compile("([^:/]*[A-Za-z][^:/]*:[0-9]+)(/https)?");
 
     private StackRoutes() {}
 
@@ -40,22 +40,22 @@ final class StackRoutes {
 
     private static void addRoutesFromExtension(ProjectPart service, Map<String, String> labels) {
         // A key that begins with x- may be anybody's, such as an anchor for `ports`.
-        if (!(service.mapping().at(KEY).orElse(null) instanceof Sequence entries)) {
+        if (!(service.mapping().at(PORTS_EXTENSION_KEY).orElse(null) instanceof Sequence entries)) {
             return;
         }
         for (Tree item : entries.items()) {
             String entry = item instanceof Scalar scalar ? scalar.text() : "";
-            Matcher https = HTTPS.matcher(entry);
+            Matcher https = HTTPS_ENTRY.matcher(entry);
             if (https.matches()) {
                 try {
                     var _ = Route.parse(https.group(1));
                     labels.merge(Label.HTTPS.key(), https.group(1), (before, next) -> before + ", " + next);
                 } catch (IllegalArgumentException wrong) {
-                    service.reportError(KEY, String.valueOf(wrong.getMessage()));
+                    service.reportError(PORTS_EXTENSION_KEY, String.valueOf(wrong.getMessage()));
                 }
             } else if (entry.matches("(?s).*(/https?|@host)")) {
                 service.reportError(
-                        KEY,
+                        PORTS_EXTENSION_KEY,
                         "\"%s\" is not supported: write NAME:PORT/https for a route, or use `ports`"
                                 .formatted(Printable.line(entry)));
             }

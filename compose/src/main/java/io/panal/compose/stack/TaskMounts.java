@@ -72,14 +72,14 @@ final class TaskMounts {
                 part.isTrue("read_only"),
                 "",
                 Optional.empty(),
-                Optional.of(options).filter(given -> !name.isEmpty() || !given.equals(NO_OPTIONS)),
+                Optional.of(options).filter(volumeOptions -> !name.isEmpty() || !volumeOptions.equals(NO_OPTIONS)),
                 Optional.empty(),
                 Optional.empty());
     }
 
     private static Optional<LogDriverLike> volumeDriver(ProjectPart definition) {
         var driver = new LogDriverLike(definition.text("driver").orElse(""), definition.stringMap("driver_opts"));
-        if (!List.of("", Drivers.OF_VOLUMES).contains(driver.name())) {
+        if (!List.of("", Drivers.VOLUME_DRIVER).contains(driver.name())) {
             definition.reportError(
                     "driver",
                     ("Panal has no volume driver \"%s\", and no plugins: remove it; for shared storage, set"
@@ -87,6 +87,6 @@ final class TaskMounts {
                             .formatted(driver.name()));
         }
         return Optional.of(driver)
-                .filter(given -> !given.name().isEmpty() || !given.options().isEmpty());
+                .filter(config -> !config.name().isEmpty() || !config.options().isEmpty());
     }
 }

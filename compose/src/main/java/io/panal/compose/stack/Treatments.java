@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /// Source of the names: compose-spec's schema of 2026, with `jobs` as its draft has them.
 public final class Treatments {
     /// Keys, kind, words. Keys after a colon are inside the key before it. The usual values follow `but`.
-    private static final String TOP = """
+    private static final String TOP_LEVEL_ROWS = """
             version | not needed | all files use the current specification
             name | honoured | name of the stack, unless the command gives another
             include: path env_file project_directory | honoured | other compose files that belong to this one
@@ -41,8 +41,8 @@ public final class Treatments {
     /// In the table, stands for all keys of a section that it does not list.
     private static final String OTHERS = "others";
 
-    private static final String JOB = "jobs.*.";
-    private static final String SERVICE = "services.*.";
+    private static final String JOB_PREFIX = "jobs.*.";
+    private static final String SERVICE_PREFIX = "services.*.";
     private static final List<Treatment> ALL = parseTable();
     private static final NavigableMap<String, Treatment> BY_PATH = byPath();
 
@@ -66,13 +66,13 @@ public final class Treatments {
     }
 
     /// The path of a key below another, with `*` where the user chooses names.
-    static String childPath(String above, String name) {
-        String before = above.isEmpty() ? "" : above + ".";
-        if (hasNestedKeys(before + "*")) {
-            return before + "*";
+    static String childPath(String parentPath, String name) {
+        String prefix = parentPath.isEmpty() ? "" : parentPath + ".";
+        if (hasNestedKeys(prefix + "*")) {
+            return prefix + "*";
         }
-        boolean isOfService = before.equals(JOB) && !BY_PATH.containsKey(before + name) && !hasNestedKeys(before + name);
-        return (isOfService ? SERVICE : before) + name;
+        boolean isOfService = prefix.equals(JOB_PREFIX) && !BY_PATH.containsKey(prefix + name) && !hasNestedKeys(prefix + name);
+        return (isOfService ? SERVICE_PREFIX : prefix) + name;
     }
 
     private static NavigableMap<String, Treatment> byPath() {
@@ -83,23 +83,23 @@ public final class Treatments {
 
     private static List<Treatment> parseTable() {
         List<Treatment> treatments = new ArrayList<>();
-        TOP.lines().forEach(line -> parseRow(line, "", treatments));
-        ServiceTreatments.TABLE.lines().forEach(line -> parseRow(line, SERVICE, treatments));
+        TOP_LEVEL_ROWS.lines().forEach(line -> parseRow(line, "", treatments));
+        ServiceTreatments.TABLE.lines().forEach(line -> parseRow(line, SERVICE_PREFIX, treatments));
         return List.copyOf(treatments);
     }
 
-    private static void parseRow(String line, String above, List<Treatment> treatments) {
+    private static void parseRow(String line, String prefix, List<Treatment> treatments) {
         String[] cells = line.split(" \\| ", 3);
         int colon = cells[0].indexOf(':');
-        String below = above + (colon < 0 ? "" : cells[0].substring(0, colon) + ".");
+        String parentPath = prefix + (colon < 0 ? "" : cells[0].substring(0, colon) + ".");
         String[] kind = cells[1].split(" but ", 2);
-        List<String> usual = kind.length == 2 ? List.of(kind[1].split(" ")) : List.of();
+        List<String> defaultValues = kind.length == 2 ? List.of(kind[1].split(" ")) : List.of();
         Arrays.stream(cells[0].substring(colon + 1).strip().split(" "))
                 .map(name -> new Treatment(
-                        below + name,
+                        parentPath + name,
                         Kind.valueOf(kind[0].replace(' ', '_').toUpperCase(Locale.ROOT)),
                         cells[2],
-                        usual))
+                        defaultValues))
                 .forEach(treatments::add);
     }
 }

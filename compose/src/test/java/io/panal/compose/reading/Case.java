@@ -24,8 +24,8 @@ record Case(
         List<String> arguments,
         SequencedMap<String, String> files,
         SequencedMap<String, String> expected) {
-    private static final Path SHARED = Path.of("src", "test", "resources", "cases");
-    private static final List<String> RESULTS = List.of("remarks", "read", "refused");
+    private static final Path SHARED_CASES_DIRECTORY = Path.of("src", "test", "resources", "cases");
+    private static final List<String> RESULT_SECTIONS = List.of("remarks", "read", "refused");
 
     static Stream<Case> all() {
         Path folder = Path.of("src", "test", "resources", "reading");
@@ -43,7 +43,7 @@ record Case(
             String[] parts = java.nio.file.Files.readString(path).split("(?m)^== ", -1);
             for (String part : List.of(parts).subList(1, parts.length)) {
                 String section = part.substring(0, part.indexOf('\n'));
-                (RESULTS.contains(section) ? expected : files).put(section, part.substring(part.indexOf('\n') + 1));
+                (RESULT_SECTIONS.contains(section) ? expected : files).put(section, part.substring(part.indexOf('\n') + 1));
             }
             List<String> arguments = parts[0].lines()
                     .filter(line -> line.startsWith("$ "))
@@ -77,10 +77,10 @@ record Case(
                 .forEach(argument -> environment.put(
                         argument.substring(0, argument.indexOf('=')), argument.substring(argument.indexOf('=') + 1)));
         List<String> named = optionValues("-f");
-        boolean isUsual = arguments.contains("--directory");
+        boolean usesDefaultFiles = arguments.contains("--directory");
         return new Request(
                 optionValues("--directory").stream().findFirst().orElse("/project"),
-                named.isEmpty() && !isUsual ? List.of(firstFileName()) : named,
+                named.isEmpty() && !usesDefaultFiles ? List.of(firstFileName()) : named,
                 optionValues("--env-file"),
                 optionValues("--profile"),
                 optionValues("-p").isEmpty()
@@ -114,7 +114,7 @@ record Case(
     }
 
     private static Optional<byte[]> readSharedFile(String path) {
-        Path file = SHARED.resolve(path.replaceFirst("^/project/", ""));
+        Path file = SHARED_CASES_DIRECTORY.resolve(path.replaceFirst("^/project/", ""));
         try {
             return java.nio.file.Files.isRegularFile(file)
                     ? Optional.of(java.nio.file.Files.readAllBytes(file))

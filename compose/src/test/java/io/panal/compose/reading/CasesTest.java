@@ -13,21 +13,21 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CasesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("io.panal.compose.reading.Case#all")
-    void eachCaseGivesTheExpectedResult(Case each) {
-        assertThat(each.outcome()).isEqualTo(each.expected());
+    void eachCaseGivesTheExpectedResult(Case testCase) {
+        assertThat(testCase.outcome()).isEqualTo(testCase.expected());
     }
 
     /// A saved result gives the same project when it is read again.
     @ParameterizedTest(name = "{0}")
     @MethodSource("io.panal.compose.reading.Case#all")
-    void parsingIsIdempotent(Case each) {
-        String read = each.expected().get("read");
+    void parsingIsIdempotent(Case testCase) {
+        String read = testCase.expected().get("read");
         if (read != null) {
             Case again = new Case(
-                    each.name(),
+                    testCase.name(),
                     List.of("-p", "none", "--profile", "*"),
                     new LinkedHashMap<>(Map.of("again.yml", read)),
-                    each.expected());
+                    testCase.expected());
             assertThat(again.outcome().get("read")).isEqualTo(read);
         }
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// `SET` is `val`, `EMPTY` is empty, and `NO` is not set.
 class VariablesTest {
-    private static final Map<String, String> KNOWN = Map.of("SET", "val", "EMPTY", "");
+    private static final Map<String, String> VARIABLES = Map.of("SET", "val", "EMPTY", "");
 
     @ParameterizedTest(name = "{0} becomes {1}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -67,7 +67,7 @@ class VariablesTest {
         return Variables.interpolate(text, new Variables.Source() {
             @Override
             public Optional<String> value(String name) {
-                return Optional.ofNullable(KNOWN.get(name));
+                return Optional.ofNullable(VARIABLES.get(name));
             }
 
             @Override

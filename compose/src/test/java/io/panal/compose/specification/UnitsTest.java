@@ -50,11 +50,11 @@ class UnitsTest {
         1 s              |
         99999999999999w  |
         """)
-    void aDurationRequiresAUnit(String text, @Nullable String written) {
+    void aDurationRequiresAUnit(String text, @Nullable String expected) {
         assertThat(Units.parseDuration(text)
                         .map(Duration::toNanos)
                         .map(Durations::format)
                         .orElse(null))
-                .isEqualTo(written);
+                .isEqualTo(expected);
     }
 }

@@ -48,9 +48,9 @@ class BindMountsTest {
         }
     }
 
-    private static String planWithVolume(boolean isNode, String volume, String more) {
+    private static String planWithVolume(boolean isNode, String volume, String extraKeys) {
         String yaml = "services: {a: {image: x, volumes: [%s], %s}, b: {image: x, volumes: ['%s:/b']}}"
-                .formatted(volume, more, volume.contains("shared") ? "./shared/in" : "/run/b");
+                .formatted(volume, extraKeys, volume.contains("shared") ? "./shared/in" : "/run/b");
         var folder = new ProjectFolder(Path.of("nowhere"), Map.of("compose.yaml", yaml), Map.of());
         var request = new Request("/project", List.of(), List.of(), List.of(), Optional.of("s"), new TreeMap<>());
         var read = (ReadResult.Read) Projects.read(request, folder);
@@ -86,7 +86,7 @@ class BindMountsTest {
             false | /srv/data:/c:ro    | deploy: {mode: global} | /srv/data                              | CreateMountpoint
             false | /var/run/docker.sock:/s, /etc/timezone:/t:ro | `` | "ReadOnly":true,"BindOptions":{} | each node
             """)
-    void aBindMountIsCopiedPinnedOrRejected(boolean isNode, String volume, String more, String said, String notSaid) {
-        assertThat(planWithVolume(isNode, volume, more)).contains(said).doesNotContain(notSaid);
+    void aBindMountIsCopiedPinnedOrRejected(boolean isNode, String volume, String extraKeys, String expected, String unexpected) {
+        assertThat(planWithVolume(isNode, volume, extraKeys)).contains(expected).doesNotContain(unexpected);
     }
 }

@@ -27,7 +27,7 @@ class CasesTest {
     private static final Path CASES = Path.of("src", "test", "resources", "cases");
 
     /// Cases with several files.
-    private static final Map<String, String[]> FILES = Map.of(
+    private static final Map<String, String[]> MULTI_FILE_CASES = Map.of(
             "file-one", new String[] {"file-one.yml", "file-two.yml"},
             "reset-first", new String[] {"reset-first.yml", "reset-second.yml"});
 
@@ -44,7 +44,7 @@ class CasesTest {
                 Codec.JSON.parse(Files.readAllBytes(CASES.resolve("wanted").resolve(name + ".json")));
 
         Planning planning = new ProjectFolder(CASES, Map.of(), Map.of("HOME", "/root"))
-                .plan("shop", FILES.getOrDefault(name, new String[] {name + ".yml"}));
+                .plan("shop", MULTI_FILE_CASES.getOrDefault(name, new String[] {name + ".yml"}));
 
         switch (planning) {
             case Planning.Refused refused ->

@@ -27,13 +27,13 @@ record KeyPosition(int number, int column) {
         return found.stream();
     }
 
-    private static void collect(Node node, String above, String path, List<KeyPosition> found) {
+    private static void collect(Node node, String parentPath, String path, List<KeyPosition> found) {
         if (node instanceof SequenceNode sequence) {
-            sequence.getValue().forEach(item -> collect(item, above, path, found));
+            sequence.getValue().forEach(item -> collect(item, parentPath, path, found));
         }
         if (node instanceof MappingNode mapping) {
             for (NodeTuple tuple : mapping.getValue()) {
-                String keyPath = Treatments.childPath(above, ((ScalarNode) tuple.getKeyNode()).getValue());
+                String keyPath = Treatments.childPath(parentPath, ((ScalarNode) tuple.getKeyNode()).getValue());
                 if (keyPath.equals(path)) {
                     Mark mark = tuple.getKeyNode().getStartMark().orElseThrow();
                     found.add(new KeyPosition(mark.getLine() + 1, mark.getColumn()));

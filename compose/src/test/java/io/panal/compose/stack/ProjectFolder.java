@@ -17,17 +17,17 @@ import java.util.TreeMap;
 /// @param changed texts that replace those of files, by name
 record ProjectFolder(Path path, Map<String, String> changed, Map<String, String> environment)
         implements FileSource, ClientHost {
-    private static final String CALLED = "/project";
+    private static final String PROJECT_PATH = "/project";
 
     /// The file gives the name of the stack.
     Planning plan(String file) {
         return plan(
-                new Request(CALLED, List.of(file), List.of(), List.of(), Optional.empty(), new TreeMap<>(environment)));
+                new Request(PROJECT_PATH, List.of(file), List.of(), List.of(), Optional.empty(), new TreeMap<>(environment)));
     }
 
     Planning plan(String name, String... files) {
         return plan(new Request(
-                CALLED, List.of(files), List.of(), List.of(), Optional.of(name), new TreeMap<>(environment)));
+                PROJECT_PATH, List.of(files), List.of(), List.of(), Optional.of(name), new TreeMap<>(environment)));
     }
 
     private Planning plan(Request request) {
@@ -38,23 +38,23 @@ record ProjectFolder(Path path, Map<String, String> changed, Map<String, String>
     }
 
     @Override
-    public boolean exists(String asked) {
+    public boolean exists(String hostPath) {
         return true;
     }
 
     @Override
-    public Files readFiles(String asked, int atMostBytes) {
+    public Files readFiles(String hostPath, int atMostBytes) {
         return new Files.NotCopyable("it is not read");
     }
 
     @Override
-    public Sharing findSharingNode(String asked) {
+    public Sharing findSharingNode(String hostPath) {
         return new Sharing.NotChecked();
     }
 
     @Override
-    public Result read(String asked, int atMostBytes) {
-        String name = asked.startsWith(CALLED + "/") ? asked.substring(CALLED.length() + 1) : asked;
+    public Result read(String filePath, int atMostBytes) {
+        String name = filePath.startsWith(PROJECT_PATH + "/") ? filePath.substring(PROJECT_PATH.length() + 1) : filePath;
         String text = changed.get(name);
         if (text != null) {
             return new Result.Content(text.getBytes(StandardCharsets.UTF_8));

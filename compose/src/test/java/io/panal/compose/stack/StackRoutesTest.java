@@ -21,16 +21,16 @@ class StackRoutesTest {
             deploy: {labels: [io.panal.https: a.test:80]}                   | write `- NAME=VALUE`
             deploy: {labels: {io.panal.https: *.a.test:80}}                 | begins with `*` needs quotes
             """)
-    void routesBecomeTheLabelOrAnErrorWithItsLine(String keys, String part) {
+    void routesBecomeTheLabelOrAnErrorWithItsLine(String keys, String expected) {
         String yaml = "services: {a: {image: x, %s}, b: {image: x, x-ports: [b.test:80]}}".formatted(keys);
 
-        String told = switch (new ProjectFolder(Path.of("nowhere"), Map.of("compose.yaml", yaml), Map.of())
+        String result = switch (new ProjectFolder(Path.of("nowhere"), Map.of("compose.yaml", yaml), Map.of())
                 .plan("s", "compose.yaml")) {
             case Planning.Refused refused -> refused.problems().toString();
             case Planning.Planned planned ->
                 "a: " + planned.plan().services().getFirst().labels();
         };
 
-        assertThat(told).contains(part);
+        assertThat(result).contains(expected);
     }
 }

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The planner treats each key as the table says. Two files contain all keys.
 class TreatmentsTest {
     private static final Path FOLDER = Path.of("src", "test", "resources", "keys");
-    private static final String TAKEN = "every-key.yaml";
-    private static final String REFUSED = "refused-keys.yaml";
+    private static final String ACCEPTED_KEYS_FILE = "every-key.yaml";
+    private static final String REFUSED_KEYS_FILE = "refused-keys.yaml";
 
     @Test
     void everyKeyOfTheSpecificationIsInTheTable() {
@@ -64,12 +64,12 @@ class TreatmentsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("honouredKeys")
     void thePlanChangesWithoutAnHonouredKey(Treatment treatment) throws IOException {
-        String text = Files.readString(FOLDER.resolve(TAKEN));
-        String whole = describeWithRemarks(plan(TAKEN, text));
+        String text = Files.readString(FOLDER.resolve(ACCEPTED_KEYS_FILE));
+        String whole = describeWithRemarks(plan(ACCEPTED_KEYS_FILE, text));
 
         assertThat(whole).doesNotStartWith("refused");
-        assertThat(KeyPosition.findAll(text, treatment.path()).map(line -> describeWithRemarks(plan(TAKEN, line.removeFrom(text)))))
-                .as("plans of %s, each without a %s", TAKEN, treatment.path())
+        assertThat(KeyPosition.findAll(text, treatment.path()).map(line -> describeWithRemarks(plan(ACCEPTED_KEYS_FILE, line.removeFrom(text)))))
+                .as("plans of %s, each without a %s", ACCEPTED_KEYS_FILE, treatment.path())
                 .anyMatch(without -> !without.equals(whole));
     }
 
@@ -80,18 +80,18 @@ class TreatmentsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("ignoredKeys")
     void thePlanIsTheSameWithoutAnIgnoredKey(Treatment treatment) throws IOException {
-        String text = Files.readString(FOLDER.resolve(TAKEN));
+        String text = Files.readString(FOLDER.resolve(ACCEPTED_KEYS_FILE));
 
-        assertThat(KeyPosition.findAll(text, treatment.path()).map(line -> describe(plan(TAKEN, line.removeFrom(text)))))
+        assertThat(KeyPosition.findAll(text, treatment.path()).map(line -> describe(plan(ACCEPTED_KEYS_FILE, line.removeFrom(text)))))
                 .isNotEmpty()
-                .containsOnly(describe(plan(TAKEN, text)));
+                .containsOnly(describe(plan(ACCEPTED_KEYS_FILE, text)));
     }
 
     @Test
     void theUserIsWarnedOfIgnoredKeys() throws IOException {
-        String text = Files.readString(FOLDER.resolve(TAKEN));
+        String text = Files.readString(FOLDER.resolve(ACCEPTED_KEYS_FILE));
 
-        assertThat(plan(TAKEN, text))
+        assertThat(plan(ACCEPTED_KEYS_FILE, text))
                 .isInstanceOfSatisfying(
                         Planning.Planned.class,
                         planned -> assertThat(planned.remarks().stream().map(TreatmentsTest::lineAndMessage))
@@ -100,9 +100,9 @@ class TreatmentsTest {
 
     @Test
     void eachRefusedKeyIsReportedWithItsLine() throws IOException {
-        String text = Files.readString(FOLDER.resolve(REFUSED));
+        String text = Files.readString(FOLDER.resolve(REFUSED_KEYS_FILE));
 
-        assertThat(plan(REFUSED, text))
+        assertThat(plan(REFUSED_KEYS_FILE, text))
                 .isInstanceOfSatisfying(
                         Planning.Refused.class,
                         refused -> assertThat(refused.problems().stream().map(TreatmentsTest::lineAndMessage))
@@ -140,7 +140,7 @@ class TreatmentsTest {
             case Planning.Planned planned -> {
                 StackPlan plan = planned.plan();
                 List<String> outside = plan.externals().stream()
-                        .map(each -> each.kind() + " " + each.name())
+                        .map(external -> external.kind() + " " + external.name())
                         .toList();
                 yield outside
                         + new String(

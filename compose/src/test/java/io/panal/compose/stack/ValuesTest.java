@@ -253,7 +253,7 @@ class ValuesTest {
 
         assertThat(planning).isInstanceOfSatisfying(Planning.Planned.class, planned -> {
             assertThat(planned.plan().networks())
-                    .extracting(each -> each.name())
+                    .extracting(network -> network.name())
                     .isEqualTo(List.of("shop_default"));
             assertThat(planned.plan().configs()).isEmpty();
             assertThat(planned.plan().secrets()).isEmpty();

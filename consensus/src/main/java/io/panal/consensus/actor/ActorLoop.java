@@ -44,28 +44,28 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ActorLoop.class.getName());
     private static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
     /// An event that takes longer, with its time in the mailbox, is a problem of the node.
-    private static final Duration TURN = Duration.ofSeconds(3);
+    private static final Duration SLOW_EVENT_THRESHOLD = Duration.ofSeconds(3);
 
     /// The smallest daemon has 128 MB.
     static final int OFFERED_BYTES_MAX = 8 << 20;
     /// What the smallest offered event counts for.
-    static final int EVENT_BYTES = 256;
+    static final int EVENT_BYTES_MIN = 256;
 
     static final int EVENTS_MAX = 200_000;
 
     private final String name;
     private final Actor<E, F> actor;
     private final ClockEvents<E> timekeeping;
-    private final Consumer<F> performer;
-    private final Consumer<String> broken;
+    private final Consumer<F> effectExecutor;
+    private final Consumer<String> onFatalError;
     private final HostClock clock;
     private final BlockingQueue<QueuedEvent<E>> mailbox = new LinkedBlockingQueue<>(EVENTS_MAX);
     /// Bytes that offered events may still take; fair, so that a sender of much cannot keep the others out.
-    private final Semaphore room = new Semaphore(OFFERED_BYTES_MAX, true);
+    private final Semaphore availableBytes = new Semaphore(OFFERED_BYTES_MAX, true);
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     private final Thread thread;
     /// From an event's arrival until the thread takes one, because it may also stand still between two.
-    private final AtomicReference<Optional<StallMonitor.TrackedOperation>> unread = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<StallMonitor.TrackedOperation>> dequeueWatch = new AtomicReference<>(Optional.empty());
 
     private final AtomicLong finishedEvents = new AtomicLong();
     private volatile boolean isWaiting;
@@ -85,22 +85,22 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     public record ClockEvents<E>(Supplier<E> woken, Function<Duration, E> clockJumped) {}
 
     /// @param name name of the thread
-    /// @param performer carries out one effect; must not block
-    /// @param broken receives the reason why the actor cannot continue
+    /// @param effectExecutor carries out one effect; must not block
+    /// @param onFatalError receives the reason why the actor cannot continue
     public ActorLoop(
             String name,
             Actor<E, F> actor,
             ClockEvents<E> timekeeping,
-            Consumer<F> performer,
-            Consumer<String> broken) {
-        this(name, actor, timekeeping, new HostClock(), performer, broken);
+            Consumer<F> effectExecutor,
+            Consumer<String> onFatalError) {
+        this(name, actor, timekeeping, new HostClock(), effectExecutor, onFatalError);
     }
 
     /// For an actor that only measures delays: its time is the time since its start, which changes of the host's
     /// clock do not affect.
     public ActorLoop(
-            String name, Actor<E, F> actor, Supplier<E> woken, Consumer<F> performer, Consumer<String> broken) {
-        this(name, actor, new ClockEvents<>(woken, _ -> woken.get()), HostClock.steady(), performer, broken);
+            String name, Actor<E, F> actor, Supplier<E> wakeUpEvent, Consumer<F> effectExecutor, Consumer<String> onFatalError) {
+        this(name, actor, new ClockEvents<>(wakeUpEvent, _ -> wakeUpEvent.get()), HostClock.steady(), effectExecutor, onFatalError);
     }
 
     private ActorLoop(
@@ -108,14 +108,14 @@ public final class ActorLoop<E, F> implements AutoCloseable {
             Actor<E, F> actor,
             ClockEvents<E> timekeeping,
             HostClock clock,
-            Consumer<F> performer,
-            Consumer<String> broken) {
+            Consumer<F> effectExecutor,
+            Consumer<String> onFatalError) {
         this.name = name;
         this.actor = actor;
         this.timekeeping = timekeeping;
         this.clock = clock;
-        this.performer = performer;
-        this.broken = broken;
+        this.effectExecutor = effectExecutor;
+        this.onFatalError = onFatalError;
         this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
     }
 
@@ -141,8 +141,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     /// @param bytes what the event takes in memory; 0 if it is unknown
     /// @return false if there was no room in time; the actor then never gets the event
     public boolean offer(E event, int bytes, Duration timeout) throws InterruptedException {
-        int counted = Math.clamp(bytes, EVENT_BYTES, OFFERED_BYTES_MAX);
-        if (hasEnded.get() || !room.tryAcquire(counted, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+        int counted = Math.clamp(bytes, EVENT_BYTES_MIN, OFFERED_BYTES_MAX);
+        if (hasEnded.get() || !availableBytes.tryAcquire(counted, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
             return false;
         }
         enqueue(new QueuedEvent<>(event, counted));
@@ -156,7 +156,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
 
     /// Returns whether offered events wait for room, or take more than half of it.
     public boolean isCongested() {
-        return room.hasQueuedThreads() || room.availablePermits() < OFFERED_BYTES_MAX / 2;
+        return availableBytes.hasQueuedThreads() || availableBytes.availablePermits() < OFFERED_BYTES_MAX / 2;
     }
 
     public List<StackTraceElement> stackTrace() {
@@ -164,58 +164,58 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     }
 
     private void closeDequeueWatch() {
-        unread.getAndSet(Optional.empty()).ifPresent(StallMonitor.TrackedOperation::close);
+        dequeueWatch.getAndSet(Optional.empty()).ifPresent(StallMonitor.TrackedOperation::close);
     }
 
-    private void enqueue(QueuedEvent<E> letter) {
-        if (thread.isAlive() && unread.get().isEmpty()) {
-            unread.getAndSet(Optional.of(StallMonitor.beginFor(thread, "a turn", TURN)))
+    private void enqueue(QueuedEvent<E> queued) {
+        if (thread.isAlive() && dequeueWatch.get().isEmpty()) {
+            dequeueWatch.getAndSet(Optional.of(StallMonitor.beginFor(thread, "a turn", SLOW_EVENT_THRESHOLD)))
                     .ifPresent(StallMonitor.TrackedOperation::close);
             if (hasEnded.get()) {
                 closeDequeueWatch();
             }
         }
-        if (!hasEnded.get() && !mailbox.offer(letter) && hasEnded.compareAndSet(false, true)) {
+        if (!hasEnded.get() && !mailbox.offer(queued) && hasEnded.compareAndSet(false, true)) {
             // The actor must not go on with a gap in its events.
             thread.interrupt();
-            broken.accept("%s: %d events wait for this actor, which does not keep up".formatted(name, EVENTS_MAX));
+            onFatalError.accept("%s: %d events wait for this actor, which does not keep up".formatted(name, EVENTS_MAX));
         }
     }
 
     private void run() {
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                QueuedEvent<E> letter = awaitNextEvent();
+                QueuedEvent<E> queued = awaitNextEvent();
                 closeDequeueWatch();
-                HostClock.Reading look = clock.read();
-                if (look.isJump()) {
-                    LOG.log(INFO, () -> "clock was set actor=%s by=%s".formatted(name, look.jump()));
-                    handle(timekeeping.clockJumped().apply(look.jump()), look.now());
+                HostClock.Reading reading = clock.read();
+                if (reading.isJump()) {
+                    LOG.log(INFO, () -> "clock was set actor=%s by=%s".formatted(name, reading.jump()));
+                    handle(timekeeping.clockJumped().apply(reading.jump()), reading.now());
                 }
                 try (var _ = StallMonitor.begin(
                         name,
                         "a turn",
-                        TURN,
-                        letter == null ? Duration.ZERO : letter.waiting().elapsed())) {
-                    handle(letter == null ? timekeeping.woken().get() : letter.event(), look.now());
+                        SLOW_EVENT_THRESHOLD,
+                        queued == null ? Duration.ZERO : queued.waiting().elapsed())) {
+                    handle(queued == null ? timekeeping.woken().get() : queued.event(), reading.now());
                 }
                 finishedEvents.incrementAndGet();
-                if (letter != null && letter.bytes() > 0) {
-                    room.release(letter.bytes());
+                if (queued != null && queued.bytes() > 0) {
+                    availableBytes.release(queued.bytes());
                 }
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error invariant) {
             LOG.log(ERROR, "actor stopped name=" + name, invariant);
-            broken.accept(name + ": " + invariant);
+            onFatalError.accept(name + ": " + invariant);
         }
     }
 
     private void handle(E event, Instant now) {
         long beginNanos = cpuTimes.isPresent() ? readCpuNanos() : 0;
         for (F effect : actor.on(event, now)) {
-            performer.accept(effect);
+            effectExecutor.accept(effect);
         }
         cpuTimes.ifPresent(histogram -> histogram.observe(Duration.ofNanos(readCpuNanos() - beginNanos)));
     }

@@ -52,12 +52,12 @@ public final class CertificateAuthority {
 
     private final X509Certificate certificate;
     private final PrivateKey key;
-    private final List<X509Certificate> endorsements;
+    private final List<X509Certificate> intermediates;
 
-    private CertificateAuthority(X509Certificate certificate, PrivateKey key, List<X509Certificate> endorsements) {
+    private CertificateAuthority(X509Certificate certificate, PrivateKey key, List<X509Certificate> intermediates) {
         this.certificate = certificate;
         this.key = key;
-        this.endorsements = List.copyOf(endorsements);
+        this.intermediates = List.copyOf(intermediates);
     }
 
     /// Creates a self-signed root with a new key.
@@ -130,7 +130,7 @@ public final class CertificateAuthority {
 
     /// Returns what a node must send: its certificate, and those that lead to the root that other nodes trust.
     public List<X509Certificate> chain(X509Certificate issued) {
-        return Stream.concat(Stream.of(issued), endorsements.stream()).toList();
+        return Stream.concat(Stream.of(issued), intermediates.stream()).toList();
     }
 
     private static X500Name subjectOf(X509Certificate certificate) {
@@ -145,11 +145,11 @@ public final class CertificateAuthority {
         if (certificates.isEmpty()) {
             throw new IOException("no CERTIFICATE block");
         }
-        var authority = new CertificateAuthority(certificates.getFirst(), Pem.key(keyText), List.of());
-        if (!new Credentials(authority.key, List.of(authority.certificate), List.of()).keyMatchesCertificate()) {
+        var ca = new CertificateAuthority(certificates.getFirst(), Pem.key(keyText), List.of());
+        if (!new Credentials(ca.key, List.of(ca.certificate), List.of()).keyMatchesCertificate()) {
             throw new IOException("the key does not belong to the certificate");
         }
-        return authority;
+        return ca;
     }
 
     public X509Certificate certificate() {
@@ -209,8 +209,8 @@ public final class CertificateAuthority {
     }
 
     /// Checks a result of [#sign].
-    public boolean hasSigned(String statement, byte[] signed) {
-        return Credentials.isValidSignature(certificate.getPublicKey(), statement, signed);
+    public boolean hasSigned(String statement, byte[] signature) {
+        return Credentials.isValidSignature(certificate.getPublicKey(), statement, signature);
     }
 
     private Duration capAtRootExpiry(Instant now, Duration validity) {

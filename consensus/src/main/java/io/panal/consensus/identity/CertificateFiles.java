@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// The key's file also contains the disk key, which encrypts the manager's data keys. If autolock is on, both are
 /// encrypted with the unlock key, so that renaming one file changes everything at once.
 public final class CertificateFiles {
-    private static final String DISK_KEY = "DISK KEY";
-    private static final String SEALED = "SEALED KEYS";
-    private static final String CHECKSUM = "CRC32C";
-    private static final byte[] BOUND = SEALED.getBytes(StandardCharsets.US_ASCII);
+    private static final String DISK_KEY_PEM_TYPE = "DISK KEY";
+    private static final String SEALED_KEYS_PEM_TYPE = "SEALED KEYS";
+    private static final String CHECKSUM_PEM_TYPE = "CRC32C";
+    private static final byte[] ASSOCIATED_DATA = SEALED_KEYS_PEM_TYPE.getBytes(StandardCharsets.US_ASCII);
 
     private final Path directory;
     private Optional<EncryptionKey> unlockKey = Optional.empty();
@@ -37,23 +37,23 @@ public final class CertificateFiles {
     /// rename changes both.
     public synchronized void save(Credentials credentials) throws IOException {
         write(rootsFile(), credentials.rootsText());
-        String keys = encryptIfLocked(credentials.keyText() + Pem.text(DISK_KEY, diskKey().toBytes())) + credentials.chainText();
+        String keys = encryptIfLocked(credentials.keyText() + Pem.text(DISK_KEY_PEM_TYPE, diskKey().toBytes())) + credentials.chainText();
         write(keyFile(), keys + checksumBlock(keys));
         write(certificateFile(), credentials.chainText());
     }
 
     private static String checksumBlock(String text) {
-        var sum = new CRC32C();
-        sum.update(text.getBytes(StandardCharsets.US_ASCII));
+        var crc = new CRC32C();
+        crc.update(text.getBytes(StandardCharsets.US_ASCII));
         return Pem.text(
-                CHECKSUM,
-                ByteBuffer.allocate(Integer.BYTES).putInt((int) sum.getValue()).array());
+                CHECKSUM_PEM_TYPE,
+                ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array());
     }
 
     /// A damaged certificate can often still be read, and would only make every other node refuse this one.
     private Optional<String> readKeyFile() throws IOException {
         Optional<String> text = read(keyFile());
-        int end = text.map(all -> all.indexOf("-----BEGIN " + CHECKSUM)).orElse(-1);
+        int end = text.map(all -> all.indexOf("-----BEGIN " + CHECKSUM_PEM_TYPE)).orElse(-1);
         if (end < 0) {
             return text;
         }
@@ -75,10 +75,10 @@ public final class CertificateFiles {
                                 || chain.stream().anyMatch(certificate -> isIssuedBy(certificate, root)));
     }
 
-    static boolean isIssuedBy(X509Certificate certificate, X509Certificate by) {
+    static boolean isIssuedBy(X509Certificate certificate, X509Certificate issuer) {
         try {
-            certificate.verify(by.getPublicKey());
-            return certificate.getIssuerX500Principal().equals(by.getSubjectX500Principal());
+            certificate.verify(issuer.getPublicKey());
+            return certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal());
         } catch (GeneralSecurityException _) {
             return false;
         }
@@ -86,7 +86,7 @@ public final class CertificateFiles {
 
     private String encryptIfLocked(String keys) {
         return unlockKey
-                .map(key -> Pem.text(SEALED, key.seal(keys.getBytes(StandardCharsets.US_ASCII), BOUND)))
+                .map(key -> Pem.text(SEALED_KEYS_PEM_TYPE, key.seal(keys.getBytes(StandardCharsets.US_ASCII), ASSOCIATED_DATA)))
                 .orElse(keys);
     }
 
@@ -125,7 +125,7 @@ public final class CertificateFiles {
         Optional<String> text = readKeyFile();
         return unlockKey.isEmpty()
                 && text.isPresent()
-                && !parseFile(keyFile(), () -> Pem.blocks(text.get(), SEALED)).isEmpty();
+                && !parseFile(keyFile(), () -> Pem.blocks(text.get(), SEALED_KEYS_PEM_TYPE)).isEmpty();
     }
 
     /// Sets the unlock key.
@@ -133,9 +133,9 @@ public final class CertificateFiles {
     /// @return false if it is wrong
     public synchronized boolean unlock(EncryptionKey key) throws IOException {
         String text = readKeyFile().orElse("");
-        for (byte[] sealed : Pem.blocks(text, SEALED)) {
+        for (byte[] sealed : Pem.blocks(text, SEALED_KEYS_PEM_TYPE)) {
             try {
-                byte[] _ = key.open(sealed, BOUND);
+                byte[] _ = key.open(sealed, ASSOCIATED_DATA);
             } catch (IOException _) {
                 return false;
             }
@@ -156,7 +156,7 @@ public final class CertificateFiles {
         List<X509Certificate> roots = parseFile(rootsFile(), () -> Pem.certificates(rootsText.get()));
         Credentials credentials = parseFile(keyFile(), () -> {
             String keys = decryptIfLocked(text.get());
-            List<byte[]> disk = Pem.blocks(keys, DISK_KEY);
+            List<byte[]> disk = Pem.blocks(keys, DISK_KEY_PEM_TYPE);
             if (!disk.isEmpty()) {
                 diskKey = EncryptionKey.decode(disk.getFirst());
             }
@@ -184,12 +184,12 @@ public final class CertificateFiles {
     }
 
     private String decryptIfLocked(String text) throws IOException {
-        List<byte[]> sealed = Pem.blocks(text, SEALED);
+        List<byte[]> sealed = Pem.blocks(text, SEALED_KEYS_PEM_TYPE);
         if (sealed.isEmpty()) {
             return text;
         }
         EncryptionKey key = unlockKey.orElseThrow(() -> new IOException(directory + ": the node's keys are locked"));
-        return new String(key.open(sealed.getFirst(), BOUND), StandardCharsets.US_ASCII);
+        return new String(key.open(sealed.getFirst(), ASSOCIATED_DATA), StandardCharsets.US_ASCII);
     }
 
     /// The key for this node's own files; created on the first call.

@@ -27,7 +27,7 @@ import tools.jackson.databind.JsonNode;
 /// Calls cfssl's `sign` over TLS, within limits of time and size. Does not check the certificate that it returns.
 final class CfsslClient {
     private static final int RESPONSE_BYTES_MAX = 64 << 10;
-    private static final int QUOTE_MAX = 200;
+    private static final int QUOTED_ERROR_LENGTH_MAX = 200;
 
     private final SSLContext tls;
 
@@ -37,8 +37,8 @@ final class CfsslClient {
         tls = TlsContexts.of(caller.map(Identity::keyManager), TlsContexts.trusting(List.of(root)));
     }
 
-    X509Certificate sign(String url, Map<String, Object> request, Duration limit) throws IOException {
-        HttpResponse<byte[]> response = post(url, Codec.JSON.write(request), limit);
+    X509Certificate sign(String url, Map<String, Object> request, Duration timeout) throws IOException {
+        HttpResponse<byte[]> response = post(url, Codec.JSON.write(request), timeout);
         JsonNode body;
         try {
             body = Codec.JSON.parse(response.body());
@@ -51,14 +51,14 @@ final class CfsslClient {
         if (response.statusCode() != 200 || !body.path("success").asBoolean(false)) {
             String reason = Printable.line(body.at("/errors/0/message").asString(""));
             throw new IOException("it refused with status %d: %s"
-                    .formatted(response.statusCode(), reason.substring(0, Math.min(reason.length(), QUOTE_MAX))));
+                    .formatted(response.statusCode(), reason.substring(0, Math.min(reason.length(), QUOTED_ERROR_LENGTH_MAX))));
         }
         return Pem.certificates(body.at("/result/certificate").asString("")).stream()
                 .findFirst()
                 .orElseThrow(() -> new IOException("its response contains no certificate"));
     }
 
-    private HttpResponse<byte[]> post(String url, byte[] body, Duration limit) throws IOException {
+    private HttpResponse<byte[]> post(String url, byte[] body, Duration timeout) throws IOException {
         HttpClient client = HttpClient.newBuilder()
                 .sslContext(tls)
                 .version(HttpClient.Version.HTTP_1_1)
@@ -71,11 +71,11 @@ final class CfsslClient {
                     .build();
             // The request's own timeout would not cover the answer's body.
             return client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), RESPONSE_BYTES_MAX))
-                    .get(limit.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (IllegalArgumentException e) {
             throw new IOException("the URL is invalid", e);
         } catch (TimeoutException e) {
-            throw new IOException("it did not respond within %d ms".formatted(limit.toMillis()), e);
+            throw new IOException("it did not respond within %d ms".formatted(timeout.toMillis()), e);
         } catch (ExecutionException e) {
             throw new IOException(describeFailure(e), e);
         } catch (InterruptedException _) {
@@ -86,21 +86,21 @@ final class CfsslClient {
     }
 
     private static String describeFailure(ExecutionException failure) {
-        String said = "";
+        String message = "";
         for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
-            said = String.valueOf(cause.getMessage());
+            message = String.valueOf(cause.getMessage());
             if (cause instanceof ConnectException) {
                 return "cannot connect to it";
             }
             if (cause instanceof CertificateException) {
                 return "its TLS certificate must name its host and be signed by the root for which it signs (%s)"
-                        .formatted(said);
+                        .formatted(message);
             }
-            if (said.contains("exceeds capacity")) {
+            if (message.contains("exceeds capacity")) {
                 return "its response is larger than %d KiB".formatted(RESPONSE_BYTES_MAX >> 10);
             }
         }
         return "the connection failed (%s); check that it uses TLS and accepts this manager's certificate"
-                .formatted(said);
+                .formatted(message);
     }
 }

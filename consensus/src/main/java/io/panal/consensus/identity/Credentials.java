@@ -21,8 +21,8 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
     /// How far back certificates are dated, for nodes whose clocks are slow.
     static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
-    private static final double RENEW_FROM = 0.5;
-    private static final double RENEW_UNTIL = 0.8;
+    private static final double RENEWAL_FRACTION_MIN = 0.5;
+    private static final double RENEWAL_FRACTION_MAX = 0.8;
 
     public Credentials {
         chain = List.copyOf(chain);
@@ -92,25 +92,25 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
 
     /// When to request a new certificate: between half and four fifths of its validity, as in swarmkit.
     ///
-    /// @param chance random number from 0 to 1, so that not all nodes ask at the same time
-    public Instant renewAt(double chance) {
+    /// @param jitter random number from 0 to 1, so that not all nodes ask at the same time
+    public Instant renewAt(double jitter) {
         Instant from = certificate().getNotBefore().toInstant().plus(CLOCK_SKEW);
         Duration life = Duration.between(from, certificate().getNotAfter().toInstant());
-        double part = RENEW_FROM + (RENEW_UNTIL - RENEW_FROM) * chance;
+        double part = RENEWAL_FRACTION_MIN + (RENEWAL_FRACTION_MAX - RENEWAL_FRACTION_MIN) * jitter;
         return from.plusMillis((long) (life.toMillis() * part));
     }
 
     /// Checks that a trusted root has signed a statement with [CertificateAuthority#sign].
-    public boolean isSignedByRoot(String statement, byte[] signed) {
-        return roots.stream().anyMatch(root -> isValidSignature(root.getPublicKey(), statement, signed));
+    public boolean isSignedByRoot(String statement, byte[] signature) {
+        return roots.stream().anyMatch(root -> isValidSignature(root.getPublicKey(), statement, signature));
     }
 
-    static boolean isValidSignature(PublicKey root, String statement, byte[] signed) {
+    static boolean isValidSignature(PublicKey root, String statement, byte[] signatureBytes) {
         try {
             Signature signature = Signature.getInstance(signatureAlgorithmFor(root.getAlgorithm()));
             signature.initVerify(root);
             signature.update(statement.getBytes(StandardCharsets.UTF_8));
-            return signature.verify(signed);
+            return signature.verify(signatureBytes);
         } catch (GeneralSecurityException _) {
             return false;
         }

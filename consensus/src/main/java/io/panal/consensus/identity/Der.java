@@ -9,7 +9,7 @@ final class Der {
     private static final int UTF8_STRING = 0x0c;
     private static final int SEQUENCE = 0x30;
     private static final int SET = 0x31;
-    private static final int LONG_FORM = 0x80;
+    private static final int LONG_LENGTH_FLAG = 0x80;
 
     private Der() {}
 
@@ -39,9 +39,9 @@ final class Der {
         var whole = new ByteArrayOutputStream();
         whole.write(tag);
         int length = content.size();
-        if (length >= LONG_FORM) {
+        if (length >= LONG_LENGTH_FLAG) {
             int bytes = (Integer.SIZE - Integer.numberOfLeadingZeros(length) + Byte.SIZE - 1) / Byte.SIZE;
-            whole.write(LONG_FORM | bytes);
+            whole.write(LONG_LENGTH_FLAG | bytes);
             for (int shift = (bytes - 1) * Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
                 whole.write(length >>> shift);
             }

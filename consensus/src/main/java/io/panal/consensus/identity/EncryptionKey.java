@@ -67,14 +67,14 @@ public final class EncryptionKey {
         return key.getEncoded();
     }
 
-    /// @param bound data that must be equal when the content is decrypted; not part of the result
-    public byte[] seal(byte[] content, byte[] bound) {
+    /// @param associatedData data that must be equal when the content is decrypted; not part of the result
+    public byte[] seal(byte[] content, byte[] associatedData) {
         var nonce = new byte[NONCE_BYTES];
         RANDOM.nextBytes(nonce);
         try {
             Cipher cipher = Cipher.getInstance(TRANSFORMATION);
             cipher.init(Cipher.ENCRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, nonce));
-            cipher.updateAAD(bound);
+            cipher.updateAAD(associatedData);
             byte[] sealed = cipher.doFinal(content);
             return ByteBuffer.allocate(NONCE_BYTES + sealed.length)
                     .put(nonce)
@@ -86,14 +86,14 @@ public final class EncryptionKey {
     }
 
     /// @throws IOException if the content was encrypted with another key or changed
-    public byte[] open(byte[] sealed, byte[] bound) throws IOException {
+    public byte[] open(byte[] sealed, byte[] associatedData) throws IOException {
         if (sealed.length < NONCE_BYTES) {
             throw new IOException("a sealed record is cut");
         }
         try {
             Cipher cipher = Cipher.getInstance(TRANSFORMATION);
             cipher.init(Cipher.DECRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, sealed, 0, NONCE_BYTES));
-            cipher.updateAAD(bound);
+            cipher.updateAAD(associatedData);
             return cipher.doFinal(sealed, NONCE_BYTES, sealed.length - NONCE_BYTES);
         } catch (GeneralSecurityException e) {
             throw new IOException("a sealed record cannot be opened: " + e.getMessage(), e);

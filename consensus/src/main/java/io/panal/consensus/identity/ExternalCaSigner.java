@@ -26,23 +26,23 @@ import java.util.stream.Stream;
 public final class ExternalCaSigner {
     private static final System.Logger LOG = System.getLogger(ExternalCaSigner.class.getName());
     /// For all servers together; a node waits 10 s for its manager.
-    private static final Duration LIMIT = Duration.ofSeconds(8);
+    private static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(8);
     /// [Credentials#renewAt] does not count the first hour.
-    private static final Duration LEAST_VALIDITY = Credentials.CLOCK_SKEW.multipliedBy(2);
+    private static final Duration VALIDITY_MIN = Credentials.CLOCK_SKEW.multipliedBy(2);
     /// RFC 5280, GeneralName.
     private static final int DNS_NAME = 2;
 
     private final X509Certificate root;
-    private final List<X509Certificate> endorsements;
+    private final List<X509Certificate> intermediates;
     private final List<String> urls;
     private final CfsslClient client;
 
-    /// @param endorsements certificates that nodes send after their own during a rotation
+    /// @param intermediates certificates that nodes send after their own during a rotation
     /// @param caller the manager that asks; empty if it has no certificate yet
     public ExternalCaSigner(
-            X509Certificate root, List<X509Certificate> endorsements, List<String> urls, Optional<Identity> caller) {
+            X509Certificate root, List<X509Certificate> intermediates, List<String> urls, Optional<Identity> caller) {
         this.root = root;
-        this.endorsements = List.copyOf(endorsements);
+        this.intermediates = List.copyOf(intermediates);
         this.urls = List.copyOf(urls);
         client = new CfsslClient(root, caller);
     }
@@ -59,7 +59,7 @@ public final class ExternalCaSigner {
                     checkNames(response, name, hosts);
                     checkUsage(response);
                 });
-        return Stream.concat(Stream.of(issued), endorsements.stream()).toList();
+        return Stream.concat(Stream.of(issued), intermediates.stream()).toList();
     }
 
     /// Creates a key and has it signed.
@@ -78,7 +78,7 @@ public final class ExternalCaSigner {
                 new SigningRequest(SigningRequest.newKey().getPublic()),
                 new NodeName("trial", NodeRole.WORKER, "trial"),
                 Instant.now(),
-                LEAST_VALIDITY);
+                VALIDITY_MIN);
         return requestCertificate(
                 Map.of("certificate_request", next.crossSigningRequest(), "profile", "CA"),
                 next.certificate().getPublicKey(),
@@ -91,15 +91,15 @@ public final class ExternalCaSigner {
         void validate(X509Certificate response) throws CertificateException;
     }
 
-    private X509Certificate requestCertificate(Map<String, Object> request, PublicKey key, CertificateValidator check) throws IOException {
-        long end = System.nanoTime() + LIMIT.toNanos();
+    private X509Certificate requestCertificate(Map<String, Object> request, PublicKey key, CertificateValidator validator) throws IOException {
+        long end = System.nanoTime() + TOTAL_TIMEOUT.toNanos();
         var failures = new ArrayList<String>();
         for (String url : urls) {
-            Duration share = Duration.ofNanos(end - System.nanoTime()).dividedBy(urls.size() - failures.size());
+            Duration timeout = Duration.ofNanos(end - System.nanoTime()).dividedBy(urls.size() - failures.size());
             try {
-                X509Certificate response = client.sign(url, request, share);
+                X509Certificate response = client.sign(url, request, timeout);
                 checkKeyIssuerAndValidity(response, key);
-                check.validate(response);
+                validator.validate(response);
                 return response;
             } catch (InterruptedIOException interrupted) {
                 throw interrupted;
@@ -124,7 +124,7 @@ public final class ExternalCaSigner {
         Instant now = Instant.now();
         // After half of its time, a node would ask for the next certificate at once, again and again.
         require(
-                life.compareTo(LEAST_VALIDITY) >= 0
+                life.compareTo(VALIDITY_MIN) >= 0
                         && !now.isBefore(from)
                         && now.isBefore(from.plus(life.dividedBy(2))),
                 "is valid from %s until %s: check the clocks, and set an expiry of at least 2h".formatted(from, until));
@@ -161,9 +161,9 @@ public final class ExternalCaSigner {
         }
     }
 
-    private static void require(boolean holds, String otherwise) throws CertificateException {
-        if (!holds) {
-            throw new CertificateException("the certificate that it returned " + otherwise);
+    private static void require(boolean condition, String defect) throws CertificateException {
+        if (!condition) {
+            throw new CertificateException("the certificate that it returned " + defect);
         }
     }
 }

@@ -116,10 +116,10 @@ public final class Identity {
     }
 
     private final class SwarmTrust extends ChainTrust {
-        private final Optional<NodeRole> expected;
+        private final Optional<NodeRole> requiredRole;
 
-        SwarmTrust(Optional<NodeRole> expected) {
-            this.expected = expected;
+        SwarmTrust(Optional<NodeRole> requiredRole) {
+            this.requiredRole = requiredRole;
         }
 
         @Override
@@ -142,7 +142,7 @@ public final class Identity {
             if (!peer.clusterId().equals(credentials.name().clusterId())) {
                 throw new CertificateException("the peer belongs to another swarm: " + peer.clusterId());
             }
-            if (expected.isPresent() && peer.role() != expected.get()) {
+            if (requiredRole.isPresent() && peer.role() != requiredRole.get()) {
                 throw new CertificateException("the peer is not a manager: " + peer.nodeId());
             }
         }

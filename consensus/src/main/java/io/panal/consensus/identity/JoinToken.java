@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 /// @param digest SHA-256 of the root certificate (DER) in base 36, 50 characters
 /// @param secret 128 random bits in base 36, 25 characters
 public record JoinToken(String digest, String secret) {
-    private static final Pattern FORM = Pattern.compile("SWMTKN-1-([0-9a-z]{50})-([0-9a-z]{25})");
+    private static final Pattern TOKEN_PATTERN = Pattern.compile("SWMTKN-1-([0-9a-z]{50})-([0-9a-z]{25})");
     private static final int DIGEST_LENGTH = 50;
     private static final int SECRET_LENGTH = 25;
     private static final int SECRET_BYTES = 16;
@@ -31,7 +31,7 @@ public record JoinToken(String digest, String secret) {
 
     /// Reads a user's text; empty if it is no token.
     public static Optional<JoinToken> parse(String text) {
-        Matcher matcher = FORM.matcher(text.strip());
+        Matcher matcher = TOKEN_PATTERN.matcher(text.strip());
         return matcher.matches() ? Optional.of(new JoinToken(matcher.group(1), matcher.group(2))) : Optional.empty();
     }
 

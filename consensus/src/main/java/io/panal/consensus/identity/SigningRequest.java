@@ -28,16 +28,16 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 ///     long for an unauthenticated caller
 public record SigningRequest(PublicKey publicKey) {
     /// In characters: more than twice what an RSA key of 4096 bits needs.
-    private static final int TEXT_MAX = 4096;
+    private static final int PEM_LENGTH_MAX = 4096;
 
     private static final int RSA_BITS_MIN = 2048;
     private static final int RSA_BITS_MAX = 4096;
     /// The usual exponent 65537 has 17 bits; with a long one, each check is as slow as signing.
     private static final int RSA_EXPONENT_BITS_MAX = 32;
 
-    private static final Set<ASN1ObjectIdentifier> CURVES =
+    private static final Set<ASN1ObjectIdentifier> ACCEPTED_CURVES =
             Set.of(SECObjectIdentifiers.secp256r1, SECObjectIdentifiers.secp384r1);
-    private static final Set<ASN1ObjectIdentifier> SIGNATURES = Set.of(
+    private static final Set<ASN1ObjectIdentifier> ACCEPTED_SIGNATURE_ALGORITHMS = Set.of(
             X9ObjectIdentifiers.ecdsa_with_SHA256,
             X9ObjectIdentifiers.ecdsa_with_SHA384,
             PKCSObjectIdentifiers.sha256WithRSAEncryption,
@@ -71,14 +71,14 @@ public record SigningRequest(PublicKey publicKey) {
     /// Does not use Bouncy Castle, because only managers should have to load that library.
     public static String createPem(KeyPair key) {
         byte[] name = Der.sequence(Der.set(Der.sequence(COMMON_NAME, Der.utf8String("swarm-node"))));
-        byte[] asked = Der.sequence(VERSION, name, key.getPublic().getEncoded(), NO_ATTRIBUTES);
+        byte[] requestInfo = Der.sequence(VERSION, name, key.getPublic().getEncoded(), NO_ATTRIBUTES);
         try {
             Signature signature = Signature.getInstance("SHA256withECDSA");
             signature.initSign(key.getPrivate());
-            signature.update(asked);
+            signature.update(requestInfo);
             return Pem.text(
                     "CERTIFICATE REQUEST",
-                    Der.sequence(asked, Der.sequence(ECDSA_WITH_SHA256), Der.bitString(signature.sign())));
+                    Der.sequence(requestInfo, Der.sequence(ECDSA_WITH_SHA256), Der.bitString(signature.sign())));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("a fresh key cannot sign", e);
         }
@@ -88,7 +88,7 @@ public record SigningRequest(PublicKey publicKey) {
     ///
     /// Checks the kind of key before it computes anything with it.
     public static Optional<SigningRequest> parse(String text) {
-        if (text.length() > TEXT_MAX) {
+        if (text.length() > PEM_LENGTH_MAX) {
             return Optional.empty();
         }
         try {
@@ -97,7 +97,7 @@ public record SigningRequest(PublicKey publicKey) {
                 return Optional.empty();
             }
             var request = new JcaPKCS10CertificationRequest(blocks.getFirst());
-            if (!SIGNATURES.contains(request.getSignatureAlgorithm().getAlgorithm())
+            if (!ACCEPTED_SIGNATURE_ALGORITHMS.contains(request.getSignatureAlgorithm().getAlgorithm())
                     || !isAcceptedKey(request.getSubjectPublicKeyInfo())) {
                 return Optional.empty();
             }
@@ -116,7 +116,7 @@ public record SigningRequest(PublicKey publicKey) {
     private static boolean isAcceptedKey(SubjectPublicKeyInfo key) throws IOException {
         ASN1ObjectIdentifier kind = key.getAlgorithm().getAlgorithm();
         if (kind.equals(X9ObjectIdentifiers.id_ecPublicKey)) {
-            return key.getAlgorithm().getParameters() instanceof ASN1ObjectIdentifier curve && CURVES.contains(curve);
+            return key.getAlgorithm().getParameters() instanceof ASN1ObjectIdentifier curve && ACCEPTED_CURVES.contains(curve);
         }
         if (!kind.equals(PKCSObjectIdentifiers.rsaEncryption)) {
             return false;

@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /// Reads the root that a user gives to a swarm; each method throws [ApiRefusal] if nodes could not use it.
 public final class UserRootCas {
-    private static final int LEAST_RSA_BITS = 2048;
-    private static final int LEAST_CURVE_BITS = 256;
+    private static final int RSA_BITS_MIN = 2048;
+    private static final int CURVE_BITS_MIN = 256;
 
     private UserRootCas() {}
 
@@ -63,8 +63,8 @@ public final class UserRootCas {
     /// The limits are swarmkit's.
     private static void checkStrength(PublicKey key) {
         boolean isStrong = switch (key) {
-            case RSAPublicKey rsa -> rsa.getModulus().bitLength() >= LEAST_RSA_BITS;
-            case ECPublicKey curve -> curve.getParams().getOrder().bitLength() >= LEAST_CURVE_BITS;
+            case RSAPublicKey rsa -> rsa.getModulus().bitLength() >= RSA_BITS_MIN;
+            case ECPublicKey curve -> curve.getParams().getOrder().bitLength() >= CURVE_BITS_MIN;
             default -> false;
         };
         if (!isStrong) {

@@ -6,20 +6,20 @@ import java.time.Duration;
 ///
 /// A session that ends at once counts as a failure too, for example that of a removed node.
 final class Backoff {
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(3);
+    private static final Duration DELAY_MIN = Duration.ofMillis(100);
+    private static final Duration DELAY_MAX = Duration.ofSeconds(3);
 
-    private Duration pause = SHORTEST_PAUSE;
+    private Duration delay = DELAY_MIN;
 
-    /// @param lasted how long the session was open; zero if it was refused
+    /// @param sessionDuration how long the session was open; zero if it was refused
     /// @return 0.1 to 3 s
-    Duration nextDelay(Duration lasted) {
-        Duration twice = pause.multipliedBy(2);
-        if (lasted.compareTo(LONGEST_PAUSE) > 0) {
-            pause = SHORTEST_PAUSE;
+    Duration nextDelay(Duration sessionDuration) {
+        Duration twice = delay.multipliedBy(2);
+        if (sessionDuration.compareTo(DELAY_MAX) > 0) {
+            delay = DELAY_MIN;
         } else {
-            pause = twice.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : twice;
+            delay = twice.compareTo(DELAY_MAX) > 0 ? DELAY_MAX : twice;
         }
-        return pause;
+        return delay;
     }
 }

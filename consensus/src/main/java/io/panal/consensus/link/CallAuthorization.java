@@ -21,8 +21,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 final class CallAuthorization implements ServerInterceptor {
     static final Context.Key<Caller> CALLER = Context.key("caller");
 
-    private static final String LOG_SERVICES = "ratis.";
-    private static final String NOT_FOR_DOCKER =
+    private static final String RAFT_SERVICE_PREFIX = "ratis.";
+    private static final String DOCKER_JOIN_REJECTION =
             "this is a swarm of Panal, which Docker's daemon cannot join, because their nodes speak different protocols:"
                     + " install Panal on this host, and run docker -H unix:///run/panal/docker.sock swarm join";
     private static final Map<String, Audience> AUDIENCES = Map.of(
@@ -63,7 +63,7 @@ final class CallAuthorization implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         String service = String.valueOf(call.getMethodDescriptor().getServiceName());
-        if (service.startsWith(LOG_SERVICES)) {
+        if (service.startsWith(RAFT_SERVICE_PREFIX)) {
             return next.startCall(call, headers);
         }
         Caller caller = Caller.of(call);
@@ -71,8 +71,8 @@ final class CallAuthorization implements ServerInterceptor {
                 .filter(LinkProtocol.SERVICE::equals)
                 .map(_ -> AUDIENCES.get(call.getMethodDescriptor().getBareMethodName()))
                 .orElse(Audience.NOBODY);
-        Optional<Status> refusal = service.equals(LinkProtocol.DOCKERS_SERVICE)
-                ? Optional.of(permissionDenied(NOT_FOR_DOCKER))
+        Optional<Status> refusal = service.equals(LinkProtocol.SWARMKIT_CA_SERVICE)
+                ? Optional.of(permissionDenied(DOCKER_JOIN_REJECTION))
                 : findRejection(audience, caller.name());
         if (refusal.isPresent()) {
             call.close(refusal.get(), new Metadata());

@@ -20,7 +20,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /// Requests a node's certificates: the first one with a join token, later ones with the present certificate.
 public final class CertificateRequests {
-    private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(300);
 
     private CertificateRequests() {}
@@ -52,17 +52,17 @@ public final class CertificateRequests {
     ///
     /// @param manager `host:port`
     /// @param key key for this attempt; repeating a request with the same key gives the same node
-    /// @param arrival this node's description; core defines its format
-    public static CertificateResult join(String manager, KeyPair key, JoinToken token, String arrival, Duration limit)
+    /// @param nodeDescription this node's description; core defines its format
+    public static CertificateResult join(String manager, KeyPair key, JoinToken token, String nodeDescription, Duration timeout)
             throws InterruptedException {
-        return enroll(manager, key, token, List.of(arrival), limit);
+        return enroll(manager, key, token, List.of(nodeDescription), timeout);
     }
 
     /// Like [#join], for a node that proves with its key and its certificate, which may have expired, who it was.
-    public static CertificateResult rejoin(String manager, Credentials previous, JoinToken token, Duration limit)
+    public static CertificateResult rejoin(String manager, Credentials previous, JoinToken token, Duration timeout)
             throws InterruptedException {
         var key = new KeyPair(previous.certificate().getPublicKey(), previous.key());
-        return enroll(manager, key, token, List.of("", previous.chainText()), limit);
+        return enroll(manager, key, token, List.of("", previous.chainText()), timeout);
     }
 
     private static CertificateResult enroll(String manager, KeyPair key, JoinToken token, List<String> fields, Duration limit)
@@ -86,12 +86,12 @@ public final class CertificateRequests {
     }
 
     /// Requests this node's next certificate, perhaps with another role.
-    public static CertificateResult renew(String manager, Identity identity, Duration limit) throws InterruptedException {
+    public static CertificateResult renew(String manager, Identity identity, Duration timeout) throws InterruptedException {
         KeyPair key = SigningRequest.newKey();
         byte[] request = LinkProtocol.serialize(out -> LinkProtocol.writeText(out, SigningRequest.createPem(key)));
         return requestWithRetries(
                 manager,
-                limit,
+                timeout,
                 key,
                 address -> AdmissionResponse.decode(
                         callAndShutDown(LinkClient.channel(address, identity), LinkProtocol.RENEW, request)));
@@ -111,15 +111,15 @@ public final class CertificateRequests {
         AdmissionResponse sendTo(String address) throws IOException;
     }
 
-    private static CertificateResult requestWithRetries(String manager, Duration limit, KeyPair key, CertificateCall asking) throws InterruptedException {
-        Deadline deadline = Deadline.after(limit);
+    private static CertificateResult requestWithRetries(String manager, Duration timeout, KeyPair key, CertificateCall call) throws InterruptedException {
+        Deadline deadline = Deadline.after(timeout);
         String address = manager;
         String description;
         boolean isPortClosed;
         do {
             isPortClosed = false;
             try {
-                switch (asking.sendTo(address)) {
+                switch (call.sendTo(address)) {
                     case AdmissionResponse.Granted(String chain, String roots) -> {
                         return new CertificateResult.Admitted(Credentials.of(key.getPrivate(), chain, roots));
                     }
@@ -152,7 +152,7 @@ public final class CertificateRequests {
 
     private static byte[] callAndShutDown(ManagedChannel channel, String name, byte[] request) throws IOException {
         try {
-            return LinkClient.call(channel, name, request, CALL_LIMIT);
+            return LinkClient.call(channel, name, request, CALL_TIMEOUT);
         } finally {
             channel.shutdownNow();
         }

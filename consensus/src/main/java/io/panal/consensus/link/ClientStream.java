@@ -11,7 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /// The node's end of a stream.
 final class ClientStream implements ByteStream {
     private final BlockingClientCall<byte[], byte[]> call;
-    private final ReentrantLock sending = new ReentrantLock();
+    private final ReentrantLock sendLock = new ReentrantLock();
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean peerEnded;
 
@@ -35,7 +35,7 @@ final class ClientStream implements ByteStream {
 
     @Override
     public void send(byte[] message) throws IOException, InterruptedException {
-        sending.lockInterruptibly();
+        sendLock.lockInterruptibly();
         try {
             if (ended.get() || !call.write(message)) {
                 throw new IOException("the stream has ended");
@@ -43,7 +43,7 @@ final class ClientStream implements ByteStream {
         } catch (StatusException e) {
             throw toIoException(e.getStatus());
         } finally {
-            sending.unlock();
+            sendLock.unlock();
         }
     }
 

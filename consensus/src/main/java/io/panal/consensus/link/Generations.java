@@ -10,13 +10,13 @@ import java.util.function.Supplier;
 /// has signed; every member of the log has its key. If only an external CA has it, another key in the log stands in.
 public final class Generations {
     /// There is no former generation, so nobody needs a proof.
-    private static final long FIRST = 1;
+    private static final long FIRST_GENERATION = 1;
 
     private final Identity identity;
     private final Supplier<Optional<CertificateAuthority>> root;
-    private final Supplier<Optional<CertificateAuthority>> standIn;
-    private final LongConsumer outcast;
-    private volatile Optional<CachedProof> given = Optional.empty();
+    private final Supplier<Optional<CertificateAuthority>> substituteSigner;
+    private final LongConsumer onSuperseded;
+    private volatile Optional<CachedProof> cachedProof = Optional.empty();
 
     private static final class CachedProof {
         private final CertificateAuthority root;
@@ -32,17 +32,17 @@ public final class Generations {
 
     /// @param root root that every node trusts, the same object while it stays the same; empty while the state
     ///   lacks it or its key
-    /// @param standIn the key that signs instead; empty if the swarm has the root's key
-    /// @param outcast receives the generation that was created without this manager; must not block
+    /// @param substituteSigner the key that signs instead; empty if the swarm has the root's key
+    /// @param onSuperseded receives the generation that was created without this manager; must not block
     public Generations(
             Identity identity,
             Supplier<Optional<CertificateAuthority>> root,
-            Supplier<Optional<CertificateAuthority>> standIn,
-            LongConsumer outcast) {
+            Supplier<Optional<CertificateAuthority>> substituteSigner,
+            LongConsumer onSuperseded) {
         this.identity = identity;
         this.root = root;
-        this.standIn = standIn;
-        this.outcast = outcast;
+        this.substituteSigner = substituteSigner;
+        this.onSuperseded = onSuperseded;
     }
 
     private String statement(long generation) {
@@ -56,33 +56,33 @@ public final class Generations {
     /// Created once for each generation and root.
     byte[] proof(long generation) {
         Optional<CertificateAuthority> signer =
-                generation == FIRST ? Optional.empty() : root.get().or(standIn);
+                generation == FIRST_GENERATION ? Optional.empty() : root.get().or(substituteSigner);
         if (signer.isEmpty()) {
             return new byte[0];
         }
         Optional<CachedProof> known =
-                given.filter(proven -> proven.generation == generation).filter(proven -> proven.root == signer.get());
+                cachedProof.filter(proven -> proven.generation == generation).filter(proven -> proven.root == signer.get());
         if (known.isPresent()) {
             return known.get().proof;
         }
         byte[] proof = signer.get().sign(statement(generation));
-        given = Optional.of(new CachedProof(signer.get(), generation, proof));
+        cachedProof = Optional.of(new CachedProof(signer.get(), generation, proof));
         return proof;
     }
 
     /// Handles another manager's statement about its generation.
     ///
     /// @return whether its generation is proven and newer than this manager's, which then has to stop
-    boolean detectNewerGeneration(long generation, long said, byte[] proof) {
-        if (said <= generation || !hasValidSignature(statement(said), proof)) {
+    boolean detectNewerGeneration(long generation, long peerGeneration, byte[] proof) {
+        if (peerGeneration <= generation || !hasValidSignature(statement(peerGeneration), proof)) {
             return false;
         }
-        outcast.accept(said);
+        onSuperseded.accept(peerGeneration);
         return true;
     }
 
     private boolean hasValidSignature(String statement, byte[] proof) {
         return identity.credentials().isSignedByRoot(statement, proof)
-                || standIn.get().filter(key -> key.hasSigned(statement, proof)).isPresent();
+                || substituteSigner.get().filter(key -> key.hasSigned(statement, proof)).isPresent();
     }
 }

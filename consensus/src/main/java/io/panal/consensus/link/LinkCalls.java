@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Answers the calls to a manager that consist of one request and one response.
 final class LinkCalls {
-    private static final Duration FORWARD_LIMIT = Duration.ofSeconds(60);
-    private static final Duration BARRIER_LIMIT = Duration.ofSeconds(10);
+    private static final Duration DEFAULT_FORWARD_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration READ_BARRIER_TIMEOUT = Duration.ofSeconds(10);
     private static final int ENROLMENT_BYTES_MAX = 16 << 10;
 
     private final Enrollment enrollment;
@@ -37,7 +37,7 @@ final class LinkCalls {
     private final Generations generations;
     private final ManagerLinks managers;
     /// Only one thread checks keys and signs certificates, so that many requests cannot use all processors.
-    private final ReentrantLock signing = new ReentrantLock();
+    private final ReentrantLock signingLock = new ReentrantLock();
 
     private volatile @Nullable Consensus consensus;
 
@@ -118,19 +118,19 @@ final class LinkCalls {
     }
 
     private Enrollment.Verdict decideRenewal(NodeName peer) {
-        try (var _ = HeldLock.lock(signing)) {
+        try (var _ = HeldLock.lock(signingLock)) {
             return enrollment.renew(peer);
         }
     }
 
     private Optional<SigningRequest> parseSigningRequest(String text) {
-        try (var _ = HeldLock.lock(signing)) {
+        try (var _ = HeldLock.lock(signingLock)) {
             return SigningRequest.parse(text);
         }
     }
 
     private X509Certificate signCertificate(Enrollment.Verdict.Admitted admitted, SigningRequest key) {
-        try (var _ = HeldLock.lock(signing)) {
+        try (var _ = HeldLock.lock(signingLock)) {
             return admitted.ca().issue(key, admitted.name(), Instant.now(), admitted.validity());
         }
     }
@@ -163,7 +163,7 @@ final class LinkCalls {
     byte[] forward(NodeName peer, byte[] request) {
         Deadline deadline = Context.current().getDeadline();
         Duration left = deadline == null
-                ? FORWARD_LIMIT
+                ? DEFAULT_FORWARD_TIMEOUT
                 : Duration.ofMillis(Math.max(0, deadline.timeRemaining(TimeUnit.MILLISECONDS)));
         Optional<byte[]> response = services.onForwardedRequest(peer, request, left);
         return response.map(LinkProtocol::dataFrame).orElse(new byte[0]);
@@ -176,7 +176,7 @@ final class LinkCalls {
         if (!member.isLeader()) {
             return redirectToLeader(member).encode();
         }
-        if (!member.readBarrier(BARRIER_LIMIT)) {
+        if (!member.readBarrier(READ_BARRIER_TIMEOUT)) {
             return new AdmissionResponse.Later("this manager is not certain that it leads").encode();
         }
         if (services.roleOf(peer.nodeId()).filter(NodeRole.MANAGER::equals).isEmpty()) {

@@ -33,16 +33,16 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// The client's end of links: gRPC channels and calls with plain bytes.
 final class LinkClient {
     // Enough for one lost packet; a machine that is down never answers.
-    private static final int CONNECT_MILLIS = 2500;
+    private static final int CONNECT_TIMEOUT_MILLIS = 2500;
     /// After two silent seconds the manager's kernel is probed every second; it answers even if its processes are
     /// busy.
-    private static final int ASK_SECONDS = 2;
+    private static final int TCP_KEEPALIVE_IDLE_SECONDS = 2;
     /// A manager whose kernel is silent for so long has lost power or network, and another may lead by now.
-    private static final int SILENCE_MILLIS = 4000;
+    private static final int TCP_USER_TIMEOUT_MILLIS = 4000;
 
     /// gRPC's own loops end soon after the last channel. A slow reader of a broken stream still needs them to
     /// learn of the break: without them it gets an unchecked exception, or may wait for ever.
-    private static final EventLoopGroup LOOPS =
+    private static final EventLoopGroup EVENT_LOOPS =
             new MultiThreadIoEventLoopGroup(new DefaultThreadFactory("link", true), EpollIoHandler.newFactory());
 
     private LinkClient() {}
@@ -57,8 +57,8 @@ final class LinkClient {
     }
 
     /// Waits until the connection is open or has failed.
-    static Connected awaitConnection(ManagedChannel channel, Duration limit) throws InterruptedException {
-        Deadline deadline = Deadline.after(limit);
+    static Connected awaitConnection(ManagedChannel channel, Duration timeout) throws InterruptedException {
+        Deadline deadline = Deadline.after(timeout);
         ConnectivityState state = channel.getState(true);
         while (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
             var changed = new CountDownLatch(1);
@@ -85,15 +85,15 @@ final class LinkClient {
     private static ManagedChannel channel(String address, SslContextBuilder context) {
         try {
             return NettyChannelBuilder.forTarget(target(address))
-                    .eventLoopGroup(LOOPS)
+                    .eventLoopGroup(EVENT_LOOPS)
                     .channelType(EpollSocketChannel.class)
                     .sslContext(GrpcSslContexts.configure(context, SslProvider.JDK)
                             .protocols("TLSv1.3")
                             .build())
-                    .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                    .withOption(EpollChannelOption.TCP_KEEPIDLE, ASK_SECONDS)
+                    .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                    .withOption(EpollChannelOption.TCP_KEEPIDLE, TCP_KEEPALIVE_IDLE_SECONDS)
                     .withOption(EpollChannelOption.TCP_KEEPINTVL, 1)
-                    .withOption(EpollChannelOption.TCP_USER_TIMEOUT, SILENCE_MILLIS)
+                    .withOption(EpollChannelOption.TCP_USER_TIMEOUT, TCP_USER_TIMEOUT_MILLIS)
                     .overrideAuthority("swarm-manager")
                     .proxyDetector(_ -> null)
                     .disableRetry()
@@ -113,16 +113,16 @@ final class LinkClient {
 
     /// A response with the name in the server's certificate, because the address does not prove the identity.
     static final class Response {
-        private final Optional<NodeName> by;
+        private final Optional<NodeName> serverName;
         private final byte[] content;
 
-        Response(Optional<NodeName> by, byte[] content) {
-            this.by = by;
+        Response(Optional<NodeName> serverName, byte[] content) {
+            this.serverName = serverName;
             this.content = content;
         }
 
         Optional<NodeName> serverName() {
-            return by;
+            return serverName;
         }
 
         byte[] content() {

@@ -17,7 +17,7 @@ import java.util.Optional;
 final class LinkProtocol {
     static final String SERVICE = "panal.Link";
     /// What a joining dockerd asks for first (swarmkit, `api/ca.proto`).
-    static final String DOCKERS_SERVICE = "docker.swarmkit.v1.CA";
+    static final String SWARMKIT_CA_SERVICE = "docker.swarmkit.v1.CA";
     /// For callers without a certificate: returns the trusted roots as text.
     static final String ROOTS = "Roots";
     /// For callers without a certificate: token and certificate request, answered by an [AdmissionResponse].
@@ -44,7 +44,7 @@ final class LinkProtocol {
     static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(5);
 
     /// Ends the manager's side of a stream.
-    static final byte[] END = {1};
+    static final byte[] END_FRAME = {1};
 
     private LinkProtocol() {}
 
@@ -56,7 +56,7 @@ final class LinkProtocol {
     }
 
     static boolean isEnd(byte[] frame) {
-        return frame.length == 1 && frame[0] == END[0];
+        return frame.length == 1 && frame[0] == END_FRAME[0];
     }
 
     static byte[] frameContent(byte[] frame) {
@@ -68,10 +68,10 @@ final class LinkProtocol {
         void writeTo(DataOutputStream out) throws IOException;
     }
 
-    static byte[] serialize(FieldWriter writing) {
+    static byte[] serialize(FieldWriter writer) {
         var bytes = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(bytes)) {
-            writing.writeTo(out);
+            writer.writeTo(out);
         } catch (IOException e) {
             throw new IllegalStateException("memory cannot be written", e);
         }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// Uses the copy of gRPC that Ratis contains under its own package names, because Ratis opens the port; the protocol
 /// is plain gRPC.
 public final class LinkServer implements PortServices, AutoCloseable {
-    private static final Duration STRANGERS_IDLE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration UNTRUSTED_THREAD_IDLE_TIMEOUT = Duration.ofSeconds(10);
 
     private final LinkCalls calls;
     private final Sessions sessions;
@@ -42,7 +42,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
     private final Executor threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("link-", 0).factory());
     /// A single thread, so that unauthenticated callers cannot use all processors.
-    private final Executor strangers = createUntrustedExecutor();
+    private final Executor untrustedExecutor = createUntrustedExecutor();
 
     public LinkServer(Enrollment enrollment, ManagerServices services, Generations generations, ManagerLinks managers) {
         sessions = new Sessions(services, threads);
@@ -54,7 +54,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
         var pool = new ThreadPoolExecutor(
                 1,
                 1,
-                STRANGERS_IDLE_TIMEOUT.toSeconds(),
+                UNTRUSTED_THREAD_IDLE_TIMEOUT.toSeconds(),
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
                 Thread.ofPlatform().daemon().name("link-strangers").factory());
@@ -96,9 +96,9 @@ public final class LinkServer implements PortServices, AutoCloseable {
     /// [CallAuthorization] refuses this call with a reason; gRPC would only say that it does not know the method.
     private static ServerServiceDefinition swarmkitCaStub() {
         MethodDescriptor<byte[], byte[]> method = unary(LinkProtocol.ROOTS).toBuilder()
-                .setFullMethodName(LinkProtocol.DOCKERS_SERVICE + "/GetRootCACertificate")
+                .setFullMethodName(LinkProtocol.SWARMKIT_CA_SERVICE + "/GetRootCACertificate")
                 .build();
-        return ServerServiceDefinition.builder(LinkProtocol.DOCKERS_SERVICE)
+        return ServerServiceDefinition.builder(LinkProtocol.SWARMKIT_CA_SERVICE)
                 .addMethod(method, (_, _) -> {
                     throw new IllegalStateException("a call of dockerd passed the authorization");
                 })
@@ -156,8 +156,8 @@ public final class LinkServer implements PortServices, AutoCloseable {
         byte[] respond(NodeName peer, byte[] request) throws IOException, InterruptedException;
     }
 
-    private static UnaryHandler withPeerName(AuthenticatedHandler work) {
-        return (caller, request) -> work.respond(requirePeerName(caller), request);
+    private static UnaryHandler withPeerName(AuthenticatedHandler handler) {
+        return (caller, request) -> handler.respond(requirePeerName(caller), request);
     }
 
     private static NodeName requirePeerName(Caller caller) {
@@ -178,10 +178,10 @@ public final class LinkServer implements PortServices, AutoCloseable {
         Optional<byte[]> computeResponse() throws IOException, InterruptedException;
     }
 
-    private static void respond(StreamObserver<byte[]> out, Responder response) {
+    private static void respond(StreamObserver<byte[]> out, Responder responder) {
         try {
-            response.computeResponse().ifPresent(given -> {
-                out.onNext(given);
+            responder.computeResponse().ifPresent(content -> {
+                out.onNext(content);
                 out.onCompleted();
             });
         } catch (IOException e) {
@@ -221,7 +221,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
             if (!LinkProtocol.SERVICE.equals(call.getMethodDescriptor().getServiceName())) {
                 return null;
             }
-            return authorization.isUntrusted(Caller.of(call)) ? strangers : threads;
+            return authorization.isUntrusted(Caller.of(call)) ? untrustedExecutor : threads;
         }
     }
 }

@@ -26,9 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /// certificate changes.
 public final class ManagerLinks implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerLinks.class.getName());
-    private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
     /// Less than the joining node waits, so that it still learns who leads.
-    private static final Duration RELAY_LIMIT = Duration.ofSeconds(7);
+    private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(7);
 
     private static final Duration CONNECT_POLL_INTERVAL = Duration.ofMillis(300);
     private static final Duration RECONNECT_DELAY = Duration.ofMillis(50);
@@ -38,26 +38,26 @@ public final class ManagerLinks implements AutoCloseable {
     private final Identity identity;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Set<PendingForward> forwards = ConcurrentHashMap.newKeySet();
-    private final Runnable renewed = this::dropChannels;
+    private final Runnable onCredentialsReplaced = this::dropChannels;
     private volatile boolean closed;
 
     public ManagerLinks(Identity identity) {
         this.identity = identity;
-        identity.watch(renewed);
+        identity.watch(onCredentialsReplaced);
     }
 
     /// Forwards a request to the leader.
     ///
     /// @param leader its `host:port`
-    /// @param limit how long to wait for the answer; the leader receives the limit too
+    /// @param timeout how long to wait for the answer; the leader receives the limit too
     /// @return empty if the request was not processed, because that manager does not lead, is unreachable or
     ///   does not know this one yet: find the leader again and repeat
     /// @throws IOException if there was no answer: the request may have been carried out
-    public Optional<byte[]> forward(String leader, byte[] request, Duration limit)
+    public Optional<byte[]> forward(String leader, byte[] request, Duration timeout)
             throws IOException, InterruptedException {
         ManagedChannel channel = channel(leader);
         switch (LinkClient.awaitConnection(
-                channel, limit.compareTo(CONNECT_POLL_INTERVAL) < 0 ? limit : CONNECT_POLL_INTERVAL)) {
+                channel, timeout.compareTo(CONNECT_POLL_INTERVAL) < 0 ? timeout : CONNECT_POLL_INTERVAL)) {
             case YES -> {}
             // The leader may have changed.
             case NOT_YET -> {
@@ -73,7 +73,7 @@ public final class ManagerLinks implements AutoCloseable {
         forwards.add(forward);
         Context previous = forward.context().attach();
         try {
-            return LinkClient.decodeForwardResponse(call(leader, LinkProtocol.FORWARD, request, limit));
+            return LinkClient.decodeForwardResponse(call(leader, LinkProtocol.FORWARD, request, timeout));
         } catch (IOException e) {
             if (Status.fromThrowable(e).getCode() == Status.Code.FAILED_PRECONDITION) {
                 return Optional.empty();
@@ -94,7 +94,7 @@ public final class ManagerLinks implements AutoCloseable {
             LinkProtocol.writeText(out, applicant);
             LinkProtocol.writeBytes(out, request);
         });
-        return AdmissionResponse.decode(call(leader, LinkProtocol.RELAY, relayed, RELAY_LIMIT));
+        return AdmissionResponse.decode(call(leader, LinkProtocol.RELAY, relayed, RELAY_TIMEOUT));
     }
 
     /// Cancels requests to a former leader, because another manager leads now.
@@ -119,19 +119,19 @@ public final class ManagerLinks implements AutoCloseable {
 
     /// Asks the leader for a vote until it has given one; finds the leader through the given manager.
     ///
-    /// @param limit zero asks once
+    /// @param timeout zero asks once
     /// @throws IOException if the leader refuses or has not added the node yet, with a message for the user
-    public void join(String manager, Consensus joiner, Duration limit) throws IOException, InterruptedException {
+    public void join(String manager, Consensus joiner, Duration timeout) throws IOException, InterruptedException {
         Member self = joiner.self();
         RequestFactory request = () -> {
-            joiner.refreshJoiningInformation(fetchJoiningInformation(manager, limit));
+            joiner.refreshJoiningInformation(fetchJoiningInformation(manager, timeout));
             return LinkProtocol.serialize(out -> {
                 LinkProtocol.writeText(out, self.id());
                 LinkProtocol.writeText(out, self.address());
                 out.writeInt(joiner.newestKey());
             });
         };
-        requestWithRetries(manager, LinkProtocol.JOIN, request, Deadline.after(limit));
+        requestWithRetries(manager, LinkProtocol.JOIN, request, Deadline.after(timeout));
     }
 
     /// Creates the request for each attempt.
@@ -145,7 +145,7 @@ public final class ManagerLinks implements AutoCloseable {
         String description;
         do {
             try {
-                switch (AdmissionResponse.decode(call(address, name, request.create(), CALL_LIMIT))) {
+                switch (AdmissionResponse.decode(call(address, name, request.create(), CALL_TIMEOUT))) {
                     case AdmissionResponse.Granted granted -> {
                         return granted;
                     }
@@ -189,9 +189,9 @@ public final class ManagerLinks implements AutoCloseable {
     /// @param generations learns of a newer generation without this manager
     public void announce(Consensus consensus, Generations generations) {
         Thread.ofVirtual().name("announce").start(() -> {
-            Set<String> told = new TreeSet<>();
+            Set<String> notifiedNodeIds = new TreeSet<>();
             Duration pause = RETRY_DELAY;
-            while (!closed && !consensus.isClosed() && !announceToRemaining(consensus, told, generations)) {
+            while (!closed && !consensus.isClosed() && !announceToRemaining(consensus, notifiedNodeIds, generations)) {
                 try {
                     Thread.sleep(pause);
                 } catch (InterruptedException _) {
@@ -224,18 +224,18 @@ public final class ManagerLinks implements AutoCloseable {
         });
     }
 
-    private boolean announceToRemaining(Consensus consensus, Set<String> told, Generations generations) {
+    private boolean announceToRemaining(Consensus consensus, Set<String> notifiedNodeIds, Generations generations) {
         Member self = consensus.self();
-        told.add(self.nodeId());
+        notifiedNodeIds.add(self.nodeId());
         // Includes former members, which may not know yet that the swarm was recreated without them.
         var others = consensus.addresses();
         for (var other : others.entrySet()) {
-            if (!told.contains(other.getKey())) {
+            if (!notifiedNodeIds.contains(other.getKey())) {
                 try {
                     if (announceTo(consensus, other.getKey(), other.getValue(), generations)) {
                         return true;
                     }
-                    told.add(other.getKey());
+                    notifiedNodeIds.add(other.getKey());
                 } catch (IOException e) {
                     LOG.log(
                             System.Logger.Level.DEBUG,
@@ -244,7 +244,7 @@ public final class ManagerLinks implements AutoCloseable {
                 }
             }
         }
-        return told.containsAll(others.keySet());
+        return notifiedNodeIds.containsAll(others.keySet());
     }
 
     /// @return whether the other manager said that this one is no longer a member
@@ -260,28 +260,28 @@ public final class ManagerLinks implements AutoCloseable {
             out.writeLong(localGeneration);
             LinkProtocol.writeBytes(out, proof);
         });
-        LinkClient.Response response = callOrDropChannel(address, LinkProtocol.ANNOUNCE, announcement, CALL_LIMIT);
+        LinkClient.Response response = callOrDropChannel(address, LinkProtocol.ANNOUNCE, announcement, CALL_TIMEOUT);
         if (consensus.isClosed()) {
             // The node may have another log by now, of which the answer says nothing.
             throw new IOException("the log is closed");
         }
         DataInputStream in = LinkProtocol.reader(response.content());
-        long said = in.readLong();
+        long peerGeneration = in.readLong();
         Map<String, String> addresses = addresses(in);
         Optional<MemberSet> membership = LinkProtocol.readMembership(in);
-        if (generations.detectNewerGeneration(localGeneration, said, LinkProtocol.readBytes(in))) {
+        if (generations.detectNewerGeneration(localGeneration, peerGeneration, LinkProtocol.readBytes(in))) {
             return true;
         }
-        if (said > localGeneration || (said < localGeneration && proof.length == 0)) {
+        if (peerGeneration > localGeneration || (peerGeneration < localGeneration && proof.length == 0)) {
             throw new IOException("cannot prove generation %d to a manager of generation %d"
-                    .formatted(Math.max(localGeneration, said), Math.min(localGeneration, said)));
+                    .formatted(Math.max(localGeneration, peerGeneration), Math.min(localGeneration, peerGeneration)));
         }
         // Another node may answer at a member's address.
         boolean isMember =
                 response.serverName().map(NodeName::nodeId).filter(nodeId::equals).isPresent() && consensus.isMember(nodeId);
-        if (said == localGeneration && isMember) {
+        if (peerGeneration == localGeneration && isMember) {
             addresses.forEach(consensus::updateAddressFromPeer);
-            membership.ifPresent(heard -> consensus.onPeerMembership(nodeId, heard));
+            membership.ifPresent(peerMembers -> consensus.onPeerMembership(nodeId, peerMembers));
         }
         return false;
     }
@@ -340,7 +340,7 @@ public final class ManagerLinks implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        identity.unwatch(renewed);
+        identity.unwatch(onCredentialsReplaced);
         dropChannels();
     }
 }

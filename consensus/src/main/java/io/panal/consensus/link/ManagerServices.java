@@ -20,9 +20,9 @@ public interface ManagerServices {
 
     /// Answers another manager's request to the leader.
     ///
-    /// @param left how long the caller still waits
+    /// @param timeout how long the caller still waits
     /// @return empty if this member does not lead: it has not processed the request
-    Optional<byte[]> onForwardedRequest(NodeName peer, byte[] request, Duration left);
+    Optional<byte[]> onForwardedRequest(NodeName peer, byte[] request, Duration timeout);
 
     /// Handles a manager's request for a vote. After [ChangeResult.Failed] it asks again.
     ///

@@ -22,11 +22,11 @@ final class MessageMemory extends ServerStreamTracer.Factory {
 
     private static final long BYTES_PER_CALL = 4 << 10;
 
-    private final long sumMax = Math.max(32 << 20, MemoryAccount.OF_DAEMON.capacityBytes() / 2);
+    private final long totalBytesMax = Math.max(32 << 20, MemoryAccount.OF_DAEMON.capacityBytes() / 2);
     private final MemoryAccount.Claim memory =
             MemoryAccount.OF_DAEMON.open(new MemoryOwner("other nodes", 100), "the messages");
-    private final Map<String, Long> held = new ConcurrentHashMap<>();
-    private long sum;
+    private final Map<String, Long> bytesByNodeId = new ConcurrentHashMap<>();
+    private long totalBytes;
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
@@ -35,21 +35,21 @@ final class MessageMemory extends ServerStreamTracer.Factory {
 
     /// Charges the account even if it is full: other work must yield, so that no tenant can end a node's session.
     private synchronized long addToTotal(long change) {
-        sum += change;
-        memory.resize(sum);
-        return sum;
+        totalBytes += change;
+        memory.resize(totalBytes);
+        return totalBytes;
     }
 
     /// gRPC calls this for one message after the other, and then once for the end.
     private final class CallTracer extends ServerStreamTracer {
         /// Empty for callers without a certificate, whose connections have other limits.
-        private Optional<String> node = Optional.empty();
+        private Optional<String> nodeId = Optional.empty();
 
         private long bytes;
 
         @Override
         public synchronized void serverCallStarted(ServerCallInfo<?, ?> call) {
-            node = NodeName.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION))
+            nodeId = NodeName.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION))
                     .map(NodeName::nodeId);
             setBufferedBytes(BYTES_PER_CALL);
         }
@@ -68,26 +68,26 @@ final class MessageMemory extends ServerStreamTracer.Factory {
         public synchronized void streamClosed(Status status) {
             setBufferedBytes(0);
             // Bytes that still arrive are not kept.
-            node = Optional.empty();
+            nodeId = Optional.empty();
         }
 
         /// An exception here ends the call, like a message that is too large.
-        private synchronized void setBufferedBytes(long now) {
-            long change = now - bytes;
-            bytes = now;
-            if (node.isEmpty()) {
+        private synchronized void setBufferedBytes(long newBytes) {
+            long change = newBytes - bytes;
+            bytes = newBytes;
+            if (nodeId.isEmpty()) {
                 return;
             }
-            long all = Optional.ofNullable(held.merge(
-                            node.get(), change, (previous, more) -> previous + more == 0 ? null : previous + more))
+            long nodeBytes = Optional.ofNullable(bytesByNodeId.merge(
+                            nodeId.get(), change, (previous, more) -> previous + more == 0 ? null : previous + more))
                     .orElse(0L);
-            long most = addToTotal(change) > sumMax
-                    ? Math.min(BYTES_PER_NODE, sumMax / Math.max(1, held.size()))
+            long nodeBytesMax = addToTotal(change) > totalBytesMax
+                    ? Math.min(BYTES_PER_NODE, totalBytesMax / Math.max(1, bytesByNodeId.size()))
                     : BYTES_PER_NODE;
-            if (change > 0 && all > most) {
+            if (change > 0 && nodeBytes > nodeBytesMax) {
                 throw Status.RESOURCE_EXHAUSTED
                         .withDescription(
-                                "the open calls of node %s hold more than %d KiB".formatted(node.get(), most >> 10))
+                                "the open calls of node %s hold more than %d KiB".formatted(nodeId.get(), nodeBytesMax >> 10))
                         .asRuntimeException();
             }
         }

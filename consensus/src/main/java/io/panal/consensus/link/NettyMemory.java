@@ -2,7 +2,7 @@ package io.panal.consensus.link;
 
 /// Limits the buffers that Netty keeps, because its defaults are made for large servers.
 public final class NettyMemory {
-    private static final String RATIS = "org.apache.ratis.thirdparty.";
+    private static final String RATIS_SHADED_PREFIX = "org.apache.ratis.thirdparty.";
 
     private NettyMemory() {}
 
@@ -10,7 +10,7 @@ public final class NettyMemory {
     ///
     /// Keeps values from the command line. An idle manager with two malloc arenas used 149 MB instead of 176 MB.
     public static void limitBufferPools() {
-        for (String prefix : new String[] {"", RATIS}) {
+        for (String prefix : new String[] {"", RATIS_SHADED_PREFIX}) {
             setPropertyIfAbsent(prefix + "io.netty.allocator.numDirectArenas", "1");
             setPropertyIfAbsent(prefix + "io.netty.allocator.numHeapArenas", "1");
             // Chunks of 256 KiB instead of 4 MiB.

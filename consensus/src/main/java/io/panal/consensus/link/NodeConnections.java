@@ -22,11 +22,11 @@ import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollChannelOption;
 /// This host's kernel probes a silent connection every second and the node's kernel answers, without waking a process
 /// on either side (TCP keep-alive, RFC 9293, section 3.8.4).
 public final class NodeConnections extends ServerTransportFilter {
-    private static final int ASK_SECONDS = 1;
+    private static final int TCP_KEEPALIVE_SECONDS = 1;
     /// Longer than the limit for heartbeats, because other classes decide which node is down.
-    private static final int GIVEN_UP_MILLIS = 20_000;
+    private static final int TCP_USER_TIMEOUT_MILLIS = 20_000;
 
-    private final Map<InetSocketAddress, Connection> open = new ConcurrentHashMap<>();
+    private final Map<InetSocketAddress, Connection> connectionsByRemoteAddress = new ConcurrentHashMap<>();
 
     private record Connection(String nodeId, InetSocketAddress localAddress) {}
 
@@ -37,9 +37,9 @@ public final class NodeConnections extends ServerTransportFilter {
 
     void addTo(NettyServerBuilder builder) {
         builder.withChildOption(ChannelOption.SO_KEEPALIVE, true);
-        builder.withChildOption(EpollChannelOption.TCP_KEEPIDLE, ASK_SECONDS);
-        builder.withChildOption(EpollChannelOption.TCP_KEEPINTVL, ASK_SECONDS);
-        builder.withChildOption(EpollChannelOption.TCP_USER_TIMEOUT, GIVEN_UP_MILLIS);
+        builder.withChildOption(EpollChannelOption.TCP_KEEPIDLE, TCP_KEEPALIVE_SECONDS);
+        builder.withChildOption(EpollChannelOption.TCP_KEEPINTVL, TCP_KEEPALIVE_SECONDS);
+        builder.withChildOption(EpollChannelOption.TCP_USER_TIMEOUT, TCP_USER_TIMEOUT_MILLIS);
         builder.addTransportFilter(this);
     }
 
@@ -48,7 +48,7 @@ public final class NodeConnections extends ServerTransportFilter {
         NodeName.of(attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)).ifPresent(peer -> {
             if (attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress other
                     && attributes.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR) instanceof InetSocketAddress localAddress) {
-                open.put(other, new Connection(peer.nodeId(), localAddress));
+                connectionsByRemoteAddress.put(other, new Connection(peer.nodeId(), localAddress));
             }
         });
         return attributes;
@@ -57,7 +57,7 @@ public final class NodeConnections extends ServerTransportFilter {
     @Override
     public void transportTerminated(Attributes attributes) {
         if (attributes != null && attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress other) {
-            open.remove(other);
+            connectionsByRemoteAddress.remove(other);
         }
     }
 
@@ -67,11 +67,11 @@ public final class NodeConnections extends ServerTransportFilter {
     /// @throws IOException if the kernel gives no information
     public List<Peer> peers(TcpSockets sockets) throws IOException {
         List<Peer> peers = new ArrayList<>();
-        for (var each : open.entrySet()) {
-            InetSocketAddress other = each.getKey();
-            Connection connection = each.getValue();
+        for (var entry : connectionsByRemoteAddress.entrySet()) {
+            InetSocketAddress other = entry.getKey();
+            Connection connection = entry.getValue();
             sockets.sinceLastSegment(connection.localAddress(), other)
-                    .ifPresent(heard -> peers.add(new Peer(connection.nodeId(), other.getAddress(), heard)));
+                    .ifPresent(idleTime -> peers.add(new Peer(connection.nodeId(), other.getAddress(), idleTime)));
         }
         return peers;
     }

@@ -23,7 +23,7 @@ public final class NodeKeys {
 
     private final Identity identity;
     private final CertificateFiles files;
-    private final double chance = ThreadLocalRandom.current().nextDouble();
+    private final double renewalJitter = ThreadLocalRandom.current().nextDouble();
     private final AtomicBoolean isExposed = new AtomicBoolean();
 
     public NodeKeys(Identity identity, CertificateFiles files) {
@@ -43,7 +43,7 @@ public final class NodeKeys {
                 credentials.name().role() == NodeRole.MANAGER ? Node.Role.MANAGER : Node.Role.WORKER,
                 new NodeFacts.Validity(
                         credentials.certificate().getNotBefore().toInstant(),
-                        credentials.renewAt(chance),
+                        credentials.renewAt(renewalJitter),
                         credentials.certificate().getNotAfter().toInstant()),
                 isExposed.get()
                         || !(desired.issuer().isEmpty() || desired.issuer().equals(present.certIssuerPublicKey())),
@@ -55,7 +55,7 @@ public final class NodeKeys {
     /// @param role a certificate for another one is not used: the manager may be a deposed leader
     public void renewCertificate(String manager, NodeRole role) throws IOException, InterruptedException {
         switch (CertificateRequests.renew(manager, identity, Duration.ZERO)) {
-            case CertificateResult.Admitted(Credentials given) when given.name().role() == role -> install(given);
+            case CertificateResult.Admitted(Credentials credentials) when credentials.name().role() == role -> install(credentials);
             case CertificateResult.Admitted _ -> throw new IOException("the leader has another role for it");
             case CertificateResult.Refused(String reason) -> throw new IOException(reason);
             case CertificateResult.TimedOut(String reason, boolean _) -> throw new IOException(reason);

@@ -40,19 +40,19 @@ public final class NodeLink implements AutoCloseable {
     private final Supplier<List<String>> managers;
     private final UnaryOperator<String> dialAddress;
     private final NodeServices services;
-    private final Runnable renewed = this::onIdentityChanged;
+    private final Runnable onCredentialsReplaced = this::onIdentityChanged;
     private final Executor threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("node-link-", 0).factory());
     private final Thread thread;
     /// Managers whose last attempt failed, the most recent one last.
     private final Map<String, Deadline> unresponsive = new LinkedHashMap<>();
     /// The manager of the last session.
-    private String served = "";
+    private String lastSessionManager = "";
 
     /// The open streams by their numbers.
     private final Map<String, ClientStream> streams = new ConcurrentHashMap<>();
     /// Why the last attempt failed; logged once, not at every attempt.
-    private volatile String refused = "";
+    private volatile String lastFailure = "";
     private volatile boolean closed;
     private volatile @Nullable ClientStream session;
 
@@ -73,7 +73,7 @@ public final class NodeLink implements AutoCloseable {
 
     /// Begins to connect.
     public void start() {
-        identity.watch(renewed);
+        identity.watch(onCredentialsReplaced);
         thread.start();
     }
 
@@ -95,7 +95,7 @@ public final class NodeLink implements AutoCloseable {
 
     /// Why the last attempt that failed has failed; empty if none has.
     public String lastFailure() {
-        return refused;
+        return lastFailure;
     }
 
     /// Ends the present delay, because another manager may be available now.
@@ -118,13 +118,13 @@ public final class NodeLink implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        identity.unwatch(renewed);
+        identity.unwatch(onCredentialsReplaced);
         reconnect("this node closes its link");
         thread.interrupt();
     }
 
     private void run() {
-        Backoff timeout = new Backoff();
+        Backoff backoff = new Backoff();
         while (!closed) {
             Duration lasted = Duration.ZERO;
             Optional<String> next = chooseManager();
@@ -132,12 +132,12 @@ public final class NodeLink implements AutoCloseable {
                 LockSupport.parkNanos(NO_MANAGER_PAUSE.toNanos());
                 continue;
             }
-            for (int jump = 0; jump < REDIRECTIONS_MAX && next.isPresent() && !closed; jump++) {
+            for (int redirects = 0; redirects < REDIRECTIONS_MAX && next.isPresent() && !closed; redirects++) {
                 AttemptResult outcome = attemptSession(next.get());
                 lasted = lasted.plus(outcome.sessionDuration());
                 next = outcome.redirect();
             }
-            LockSupport.parkNanos((long) (timeout.nextDelay(lasted).toNanos()
+            LockSupport.parkNanos((long) (backoff.nextDelay(lasted).toNanos()
                     * (0.5 + ThreadLocalRandom.current().nextDouble())));
         }
     }
@@ -147,8 +147,8 @@ public final class NodeLink implements AutoCloseable {
         var known = new ArrayList<>(managers.get());
         unresponsive.keySet().retainAll(known);
         Collections.shuffle(known);
-        if (known.contains(served) && !unresponsive.containsKey(served)) {
-            return Optional.of(served);
+        if (known.contains(lastSessionManager) && !unresponsive.containsKey(lastSessionManager)) {
+            return Optional.of(lastSessionManager);
         }
         List<String> failed = List.copyOf(unresponsive.keySet());
         return known.stream()
@@ -157,8 +157,8 @@ public final class NodeLink implements AutoCloseable {
     }
 
     private boolean isUnresponsive(String address) {
-        Deadline asked = unresponsive.get(address);
-        return asked != null && !asked.isOver();
+        Deadline avoidUntil = unresponsive.get(address);
+        return avoidUntil != null && !avoidUntil.isOver();
     }
 
     /// The result of one attempt.
@@ -218,12 +218,12 @@ public final class NodeLink implements AutoCloseable {
         if (isLost || !(connected || elsewhere.isPresent())) {
             unresponsive.put(address, Deadline.after(AVOIDANCE_PERIOD));
         }
-        served = connected ? address : "";
+        lastSessionManager = connected ? address : "";
         if (connected) {
             services.onDisconnected(reason);
-        } else if (elsewhere.isEmpty() && !reason.equals(refused)) {
+        } else if (elsewhere.isEmpty() && !reason.equals(lastFailure)) {
             LOG.log(System.Logger.Level.INFO, "could not open a session manager=" + address + " reason=" + reason);
-            refused = reason;
+            lastFailure = reason;
         }
         return new AttemptResult(connected ? since.elapsed() : Duration.ZERO, elsewhere);
     }

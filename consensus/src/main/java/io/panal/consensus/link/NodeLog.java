@@ -8,11 +8,11 @@ import java.util.function.Supplier;
 
 /// Logs what a node can cause as often as it likes, so that a compromised one can neither fill nor forge the log.
 public final class NodeLog {
-    private static final Duration PERIOD = Duration.ofMinutes(1);
+    private static final Duration DEDUPLICATION_PERIOD = Duration.ofMinutes(1);
 
     private final System.Logger log;
     private final Set<String> logged = new HashSet<>();
-    private Deadline forget = Deadline.after(PERIOD);
+    private Deadline periodEnd = Deadline.after(DEDUPLICATION_PERIOD);
 
     public NodeLog(System.Logger log) {
         this.log = log;
@@ -29,9 +29,9 @@ public final class NodeLog {
     }
 
     private synchronized boolean isNew(String event) {
-        if (forget.isOver()) {
+        if (periodEnd.isOver()) {
             logged.clear();
-            forget = Deadline.after(PERIOD);
+            periodEnd = Deadline.after(DEDUPLICATION_PERIOD);
         }
         return logged.add(event);
     }

@@ -23,7 +23,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     private static final long WAITING_BYTES_MAX = 32L << 20;
 
     /// [MessageMemory] does not count a broken call, so it keeps only a small message for its reader.
-    private static final int LAST_BYTES_MAX = 64 << 10;
+    private static final int RETAINED_MESSAGE_BYTES_MAX = 64 << 10;
 
     private final ServerCallStreamObserver<byte[]> out;
     private final ReentrantLock lock = new ReentrantLock();
@@ -32,12 +32,12 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     private boolean peerEnded;
     private boolean selfEnded;
     private boolean completed;
-    private @Nullable String broken;
+    private @Nullable String failureReason;
     private int waitingMessages;
     private long waitingBytes;
     private AtomicLong nodesWaitingBytes = new AtomicLong();
     private final CountDownLatch finished = new CountDownLatch(1);
-    private volatile Runnable onGivingUp = () -> {};
+    private volatile Runnable onAbandoned = () -> {};
 
     ServerStream(ServerCallStreamObserver<byte[]> out) {
         this.out = out;
@@ -75,7 +75,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     /// Waits until [#receive] would not wait.
     void awaitMessage() throws InterruptedException {
         try (var _ = HeldLock.lockInterruptibly(lock)) {
-            while (received.isEmpty() && !peerEnded && broken == null) {
+            while (received.isEmpty() && !peerEnded && failureReason == null) {
                 changed.await();
             }
         }
@@ -88,7 +88,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
 
     /// @param action runs when this side aborts the stream, or closes it before the peer's end
     void whenAbandoned(Runnable action) {
-        onGivingUp = action;
+        onAbandoned = action;
     }
 
     @Override
@@ -97,13 +97,13 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
             awaitMessage();
             byte[] message = received.poll();
             if (message != null) {
-                if (broken == null && !peerEnded) {
+                if (failureReason == null && !peerEnded) {
                     out.request(1);
                 }
                 return Optional.of(message);
             }
-            if (broken != null) {
-                throw new IOException(broken);
+            if (failureReason != null) {
+                throw new IOException(failureReason);
             }
             return Optional.empty();
         }
@@ -112,7 +112,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     @Override
     public void send(byte[] message) throws IOException, InterruptedException {
         try (var _ = HeldLock.lockInterruptibly(lock)) {
-            while (broken == null && !selfEnded && !out.isReady()) {
+            while (failureReason == null && !selfEnded && !out.isReady()) {
                 changed.await();
             }
             checkWritable();
@@ -123,7 +123,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     /// Sends without waiting. Returns false if the stream has ended, or is aborted now because too much is waiting.
     boolean offer(byte[] message) {
         try (var _ = HeldLock.lock(lock)) {
-            if (broken != null || selfEnded) {
+            if (failureReason != null || selfEnded) {
                 return false;
             }
             if (out.isReady()) {
@@ -144,9 +144,9 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     @Override
     public void end() {
         try (var _ = HeldLock.lock(lock)) {
-            if (broken == null && !selfEnded) {
+            if (failureReason == null && !selfEnded) {
                 selfEnded = true;
-                out.onNext(LinkProtocol.END);
+                out.onNext(LinkProtocol.END_FRAME);
                 completeIfBothEnded();
                 changed.signalAll();
             }
@@ -156,14 +156,14 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     @Override
     public void abort(String reason) {
         fail(Status.ABORTED.withDescription(reason));
-        onGivingUp.run();
+        onAbandoned.run();
     }
 
     @Override
     public void close() {
         boolean isEarly;
         try (var _ = HeldLock.lock(lock)) {
-            isEarly = !peerEnded && broken == null;
+            isEarly = !peerEnded && failureReason == null;
             if (isEarly && !selfEnded) {
                 fail(Status.ABORTED.withDescription("closed"));
             }
@@ -173,7 +173,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
             changed.signalAll();
         }
         if (isEarly) {
-            onGivingUp.run();
+            onAbandoned.run();
         }
     }
 
@@ -200,7 +200,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     }
 
     private void completeIfBothEnded() {
-        if (selfEnded && peerEnded && !completed && broken == null) {
+        if (selfEnded && peerEnded && !completed && failureReason == null) {
             completed = true;
             out.onCompleted();
         }
@@ -214,17 +214,17 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
 
     private void markBroken(String reason) {
         try (var _ = HeldLock.lock(lock)) {
-            if (broken == null) {
-                broken = reason;
+            if (failureReason == null) {
+                failureReason = reason;
             }
-            received.removeIf(message -> message.length > LAST_BYTES_MAX);
+            received.removeIf(message -> message.length > RETAINED_MESSAGE_BYTES_MAX);
             changed.signalAll();
         }
     }
 
     private void fail(Status status) {
         try (var _ = HeldLock.lock(lock)) {
-            if (broken == null && !completed) {
+            if (failureReason == null && !completed) {
                 completed = true;
                 out.onError(new StatusRuntimeException(status));
             }
@@ -233,8 +233,8 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     }
 
     private void checkWritable() throws IOException {
-        if (broken != null) {
-            throw new IOException(broken);
+        if (failureReason != null) {
+            throw new IOException(failureReason);
         }
         if (selfEnded) {
             throw new IOException("this side has ended the stream");

@@ -20,15 +20,15 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// A manager's open sessions, and the streams that it has requested from nodes.
 final class Sessions {
-    private static final int OPEN_SECONDS = 10;
+    private static final int STREAM_OPEN_TIMEOUT_SECONDS = 10;
 
     /// A node has one; the others are on connections whose end this manager has not noticed yet.
     private static final int SESSIONS_PER_NODE = 8;
 
     private final ManagerServices services;
     private final Set<Session> open = ConcurrentHashMap.newKeySet();
-    private final Map<String, PendingStream> awaited = new ConcurrentHashMap<>();
-    private final Map<String, NodeQuota> shares = new ConcurrentHashMap<>();
+    private final Map<String, PendingStream> pendingStreams = new ConcurrentHashMap<>();
+    private final Map<String, NodeQuota> quotasByNodeId = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     /// What the sessions of one node share, so that more sessions get no more memory.
@@ -48,7 +48,7 @@ final class Sessions {
 
     /// Serves one session until its end, on the session's own thread.
     void run(NodeName peer, String remoteAddress, ServerStream stream) {
-        NodeQuota share = shares.merge(
+        NodeQuota share = quotasByNodeId.merge(
                 peer.nodeId(), new NodeQuota(1, new ReentrantLock(), new AtomicLong()), (known, _) -> known.withAddedSessions(1));
         try {
             if (share.sessions() > SESSIONS_PER_NODE) {
@@ -64,11 +64,11 @@ final class Sessions {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
-            shares.computeIfPresent(peer.nodeId(), (_, known) -> known.sessions() == 1 ? null : known.withAddedSessions(-1));
+            quotasByNodeId.computeIfPresent(peer.nodeId(), (_, known) -> known.sessions() == 1 ? null : known.withAddedSessions(-1));
         }
     }
 
-    private void serve(NodeName peer, String remoteAddress, ServerStream stream, ReentrantLock turn) {
+    private void serve(NodeName peer, String remoteAddress, ServerStream stream, ReentrantLock handlerLock) {
         var session = new Session(peer, remoteAddress, stream);
         open.add(session);
         String reason = "the node ended it";
@@ -77,7 +77,7 @@ final class Sessions {
             accepted = admitSession(session);
             while (accepted) {
                 stream.awaitMessage();
-                try (var _ = HeldLock.lockInterruptibly(turn)) {
+                try (var _ = HeldLock.lockInterruptibly(handlerLock)) {
                     Optional<byte[]> message = stream.receive();
                     if (message.isEmpty()) {
                         break;
@@ -125,7 +125,7 @@ final class Sessions {
         try {
             String number =
                     LinkProtocol.readText(LinkProtocol.reader(stream.receive().orElse(new byte[0])));
-            PendingStream waiting = awaited.remove(number);
+            PendingStream waiting = pendingStreams.remove(number);
             if (waiting == null || !waiting.nodeId().equals(peer.nodeId())) {
                 stream.abort("no request waits for this stream");
             } else if (!waiting.stream().complete(stream)) {
@@ -147,8 +147,8 @@ final class Sessions {
         private final NodeName peer;
         private final String remoteAddress;
         private final ServerStream stream;
-        private final ReentrantLock held = new ReentrantLock();
-        private final List<Frame> early = new ArrayList<>();
+        private final ReentrantLock sendLock = new ReentrantLock();
+        private final List<Frame> framesBeforeWelcome = new ArrayList<>();
         private boolean welcomed;
 
         Session(NodeName peer, String remoteAddress, ServerStream stream) {
@@ -174,17 +174,17 @@ final class Sessions {
 
         // Sends the welcome first, and then the messages that the manager queued while it was accepting the session.
         void sendWelcome() {
-            try (var _ = HeldLock.lock(held)) {
+            try (var _ = HeldLock.lock(sendLock)) {
                 boolean _ = sendFrame(new Frame.Welcome());
-                early.forEach(this::sendFrame);
-                early.clear();
+                framesBeforeWelcome.forEach(this::sendFrame);
+                framesBeforeWelcome.clear();
                 welcomed = true;
             }
         }
 
         private boolean sendAfterWelcome(Frame frame) {
-            try (var _ = HeldLock.lock(held)) {
-                return welcomed ? sendFrame(frame) : early.add(frame);
+            try (var _ = HeldLock.lock(sendLock)) {
+                return welcomed ? sendFrame(frame) : framesBeforeWelcome.add(frame);
             }
         }
 
@@ -194,24 +194,24 @@ final class Sessions {
 
         @Override
         public ByteStream open(String kind, byte[] request) throws IOException, InterruptedException {
-            String number = UUID.randomUUID().toString();
+            String streamId = UUID.randomUUID().toString();
             var future = new CompletableFuture<ServerStream>();
-            awaited.put(number, new PendingStream(peer.nodeId(), future));
+            pendingStreams.put(streamId, new PendingStream(peer.nodeId(), future));
             try {
-                if (!sendAfterWelcome(new Frame.Open(number, kind))) {
+                if (!sendAfterWelcome(new Frame.Open(streamId, kind))) {
                     throw new IOException("node " + peer.nodeId() + " is not connected");
                 }
-                ServerStream answered = future.get(OPEN_SECONDS, TimeUnit.SECONDS);
-                answered.whenAbandoned(() -> sendFrame(new Frame.Cancel(number)));
-                answered.send(request);
-                return answered;
+                ServerStream openedStream = future.get(STREAM_OPEN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                openedStream.whenAbandoned(() -> sendFrame(new Frame.Cancel(streamId)));
+                openedStream.send(request);
+                return openedStream;
             } catch (TimeoutException _) {
                 future.cancel(false);
-                throw new IOException("node " + peer.nodeId() + " has not responded for " + OPEN_SECONDS + " s");
+                throw new IOException("node " + peer.nodeId() + " has not responded for " + STREAM_OPEN_TIMEOUT_SECONDS + " s");
             } catch (ExecutionException e) {
                 throw new IllegalStateException("a stream's response could not be delivered", e);
             } finally {
-                awaited.remove(number);
+                pendingStreams.remove(streamId);
             }
         }
 

@@ -21,7 +21,7 @@ final class AddressBook {
     private final ConcurrentSkipListMap<String, String> addresses = new ConcurrentSkipListMap<>();
 
     /// The nodes that have told their addresses themselves since this book was opened.
-    private final Set<String> firsthand = new HashSet<>();
+    private final Set<String> selfReportedNodeIds = new HashSet<>();
 
     AddressBook(Path path) throws IOException {
         file = new DurableFile(path);
@@ -52,13 +52,13 @@ final class AddressBook {
 
     /// Stores what a node says about itself; returns true if it is new.
     synchronized boolean putSelfReported(String nodeId, String address) {
-        firsthand.add(nodeId);
+        selfReportedNodeIds.add(nodeId);
         return put(nodeId, address);
     }
 
     /// Stores what a third node says, which may not have heard of a move; returns true if it is new.
     synchronized boolean putReportedByPeer(String nodeId, String address) {
-        return !firsthand.contains(nodeId) && put(nodeId, address);
+        return !selfReportedNodeIds.contains(nodeId) && put(nodeId, address);
     }
 
     private void save() {

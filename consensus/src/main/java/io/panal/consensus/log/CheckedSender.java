@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
 /// Only the sender's own thread uses its fields.
 class CheckedSender extends GrpcLogAppender {
     private static final System.Logger LOG = System.getLogger(CheckedSender.class.getName());
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(8);
-    private static final long LOOK_MILLIS = 100;
+    private static final Duration BACKOFF_MIN = Duration.ofMillis(500);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(8);
+    private static final long PAUSED_POLL_MILLIS = 100;
 
     private final MemberEvents events;
-    private Duration pause = FIRST_PAUSE;
+    private Duration backoff = BACKOFF_MIN;
     private Deadline pausedUntil = Deadline.after(Duration.ZERO);
     private boolean hasSentSnapshot;
     /// Whether the follower needs a snapshot that it does not get now.
-    private boolean isWithholding;
+    private boolean isWithholdingSnapshot;
 
     CheckedSender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
         super(leader, state, follower);
@@ -64,7 +64,7 @@ class CheckedSender extends GrpcLogAppender {
         }
         // Reading a large snapshot takes seconds, which are wasted on a follower that is down.
         hasSentSnapshot = needed != null && pausedUntil.isOver() && isFollowerResponding() && verifyChecksum(needed);
-        isWithholding = needed != null && !hasSentSnapshot;
+        isWithholdingSnapshot = needed != null && !hasSentSnapshot;
         return hasSentSnapshot ? needed : null;
     }
 
@@ -87,12 +87,12 @@ class CheckedSender extends GrpcLogAppender {
     }
 
     private void backOff() {
-        pausedUntil = Deadline.after(pause);
-        pause = pause.compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : pause;
+        pausedUntil = Deadline.after(backoff);
+        backoff = backoff.compareTo(BACKOFF_MAX) < 0 ? backoff.multipliedBy(2) : backoff;
     }
 
     private boolean isPaused() {
-        return isWithholding || !pausedUntil.isOver();
+        return isWithholdingSnapshot || !pausedUntil.isOver();
     }
 
     @Override
@@ -107,7 +107,7 @@ class CheckedSender extends GrpcLogAppender {
         }
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(call, false);
         if (request != null && request.getEntriesCount() > 0) {
-            pause = FIRST_PAUSE;
+            backoff = BACKOFF_MIN;
         }
         return request;
     }
@@ -136,6 +136,6 @@ class CheckedSender extends GrpcLogAppender {
 
     @Override
     public long getWaitTimeMs() {
-        return isPaused() ? LOOK_MILLIS : super.getWaitTimeMs();
+        return isPaused() ? PAUSED_POLL_MILLIS : super.getWaitTimeMs();
     }
 }

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 /// after a restart. Sent alone, the note costs each follower a second message and a second flush for each write.
 final class CommitPiggybacking {
     /// Longer than a client on the leader's host needs for its next request.
-    private static final Duration WAIT = Duration.ofMillis(10);
+    private static final Duration HOLD_DURATION = Duration.ofMillis(10);
 
     private final Set<LogAppender> senders = ConcurrentHashMap.newKeySet();
     /// Followers learn without a wait that the log is committed up to this index.
-    private final AtomicLong urgent = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
+    private final AtomicLong urgentCommitIndex = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
 
     /// Creates the leader's sender of entries for one follower.
     LogAppender createSender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
@@ -41,14 +41,14 @@ final class CommitPiggybacking {
 
     /// Ends the wait for notes of commits up to this index.
     void flushUpTo(long committed) {
-        urgent.accumulateAndGet(committed, Math::max);
+        urgentCommitIndex.accumulateAndGet(committed, Math::max);
         senders.forEach(LogAppender::notifyLogAppender);
     }
 
     /// Only the sender's own thread uses its fields.
     private final class Sender extends CheckedSender {
-        private long toldCommit = RaftLog.INVALID_LOG_INDEX;
-        private long heldNote = RaftLog.INVALID_LOG_INDEX;
+        private long sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
+        private long heldRecordIndex = RaftLog.INVALID_LOG_INDEX;
         private Deadline heldUntil = Deadline.after(Duration.ZERO);
 
         Sender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
@@ -70,15 +70,15 @@ final class CommitPiggybacking {
                 throws RaftLogIOException {
             boolean isDue = isHeartbeat || getHeartbeatWaitTimeMs() <= 0;
             if (!isDue && isOnlyNewCommitRecordPending()) {
-                heldNote = getFollower().getNextIndex();
-                heldUntil = Deadline.after(WAIT);
+                heldRecordIndex = getFollower().getNextIndex();
+                heldUntil = Deadline.after(HOLD_DURATION);
             }
             if (!isDue && isHoldingCommitRecord()) {
                 return null;
             }
             AppendEntriesRequestProto request = super.newAppendEntriesRequest(call, isHeartbeat);
             if (request != null && request.getEntriesCount() > 0) {
-                toldCommit = request.getLeaderCommit();
+                sentCommitIndex = request.getLeaderCommit();
             }
             return request;
         }
@@ -93,15 +93,15 @@ final class CommitPiggybacking {
         private boolean isOnlyNewCommitRecordPending() throws RaftLogIOException {
             long next = getFollower().getNextIndex();
             LogEntryProto entry =
-                    next != heldNote && isLast(next) ? getRaftLog().get(next) : null;
+                    next != heldRecordIndex && isLast(next) ? getRaftLog().get(next) : null;
             return entry != null && entry.hasMetadataEntry();
         }
 
         private boolean isHoldingCommitRecord() {
-            return heldNote == getFollower().getNextIndex()
-                    && urgent.get() <= toldCommit
+            return heldRecordIndex == getFollower().getNextIndex()
+                    && urgentCommitIndex.get() <= sentCommitIndex
                     && !heldUntil.isOver()
-                    && isLast(heldNote);
+                    && isLast(heldRecordIndex);
         }
 
         private boolean isLast(long index) {

@@ -48,12 +48,12 @@ public final class Consensus implements AutoCloseable {
     private final RaftGroupId group;
     private final Generation generation;
     private final ClientId client = ClientId.randomId();
-    private final CommitPiggybacking notes = new CommitPiggybacking();
+    private final CommitPiggybacking piggybacking = new CommitPiggybacking();
     private final RatisThreadGroup threads = new RatisThreadGroup();
     private final RatisStateMachine machine;
     private final RaftServer server;
     private final MemberWatch watch;
-    private final LogDiskSpace room;
+    private final LogDiskSpace diskSpace;
     private final MemberChanges changes;
     private final Submissions submissions;
     private final LeadershipProofs proofs;
@@ -83,7 +83,7 @@ public final class Consensus implements AutoCloseable {
         if (generation > 1) {
             new Generation(generation).save(settings);
         }
-        var consensus = new Consensus(settings, keys, hosted, port, StartMode.ALONE);
+        var consensus = new Consensus(settings, keys, hosted, port, StartMode.BOOTSTRAP);
         consensus.start();
         return consensus;
     }
@@ -97,7 +97,7 @@ public final class Consensus implements AutoCloseable {
             throws IOException {
         new LogDiskSpace(settings.directory()).requireWritableSpace();
         LogCheck.verify(settings);
-        var consensus = new Consensus(settings, KeyRing.load(settings), hosted, port, StartMode.AGAIN);
+        var consensus = new Consensus(settings, KeyRing.load(settings), hosted, port, StartMode.RESTART);
         consensus.start();
         return consensus;
     }
@@ -147,9 +147,9 @@ public final class Consensus implements AutoCloseable {
     /// Moves a closed log away after the swarm was recreated without it; replaces a log that was moved there
     /// before.
     ///
-    /// @param by the new generation
-    public static void archiveSupersededLog(Path directory, Path aside, long by) throws IOException {
-        Generation.markSuperseded(directory, by);
+    /// @param newGeneration the new generation
+    public static void archiveSupersededLog(Path directory, Path aside, long newGeneration) throws IOException {
+        Generation.markSuperseded(directory, newGeneration);
         archiveLog(directory, aside);
     }
 
@@ -196,17 +196,17 @@ public final class Consensus implements AutoCloseable {
     /// @param createsLog whether this member creates a new log
     /// @param membersAtJoin the members when this one joined; empty if unknown
     private record StartMode(boolean createsLog, Set<String> membersAtJoin) {
-        static final StartMode ALONE = new StartMode(true, Set.of());
-        static final StartMode AGAIN = new StartMode(false, Set.of());
+        static final StartMode BOOTSTRAP = new StartMode(true, Set.of());
+        static final StartMode RESTART = new StartMode(false, Set.of());
     }
 
-    private Consensus(ConsensusSettings settings, KeyRing keys, StateAndListener hosted, SecurePort port, StartMode entry)
+    private Consensus(ConsensusSettings settings, KeyRing keys, StateAndListener hosted, SecurePort port, StartMode startMode)
             throws IOException {
         RatisProcessDefaults.ensureInitialized();
         this.settings = settings;
         this.keys = keys;
         retention = settings.retention();
-        room = new LogDiskSpace(settings.directory());
+        diskSpace = new LogDiskSpace(settings.directory());
         addressBook = new AddressBook(settings.addressesFile());
         addressBook.put(settings.nodeId(), settings.advertised());
         self = RaftPeerId.valueOf(MemberFiles.memberId(settings));
@@ -214,7 +214,7 @@ public final class Consensus implements AutoCloseable {
         group = generation.group(settings.clusterId());
         watch = new MemberWatch(this, settings, hosted.listener());
         access = new LogAccess(
-                entry.membersAtJoin(),
+                startMode.membersAtJoin(),
                 node -> addressBook.address(node).isPresent(),
                 hosted.listener()::onUnknownManagerCall);
         MemberNames.addAddressBook(addressBook);
@@ -225,9 +225,9 @@ public final class Consensus implements AutoCloseable {
                 .setStateMachine(machine)
                 .setProperties(RatisSettings.properties(settings))
                 .setParameters(SecureRpc.parameters(
-                        port.identity(), new SharedPort(port.identity(), port.services(), new Callers()), notes))
+                        port.identity(), new SharedPort(port.identity(), port.services(), new Callers()), piggybacking))
                 .setOption(RaftStorage.StartupOption.RECOVER);
-        if (entry.createsLog()) {
+        if (startMode.createsLog()) {
             builder.setGroup(RaftGroup.valueOf(group, MemberChanges.toRaftPeer(self())));
         }
         try {
@@ -308,7 +308,7 @@ public final class Consensus implements AutoCloseable {
         } else if (!isLeaderOfTerm(term)) {
             outcome.accept(new Submission.NotLeader(leader()));
         } else {
-            Optional<String> full = room.findShortage();
+            Optional<String> full = diskSpace.findShortage();
             if (full.isPresent()) {
                 outcome.accept(new Submission.Busy(full.get()));
             } else {
@@ -326,7 +326,7 @@ public final class Consensus implements AutoCloseable {
 
     /// Why the disk cannot store entries now, in a sentence for a user; empty if it can.
     public Optional<String> findDiskShortage() {
-        return room.findShortage();
+        return diskSpace.findShortage();
     }
 
     /// Like [#submit], but waits for the result.
@@ -339,14 +339,14 @@ public final class Consensus implements AutoCloseable {
     /// Checks that this member leads and that its state contains everything acknowledged before the call.
     ///
     /// Sends an empty entry through the log, because Ratis's own read index may return old data.
-    public boolean readBarrier(Duration limit) throws InterruptedException {
-        return proofs.awaitProof(limit);
+    public boolean readBarrier(Duration timeout) throws InterruptedException {
+        return proofs.awaitProof(timeout);
     }
 
     /// Tells the followers at once what is committed, because one of them waits for it. Otherwise they learn it
     /// with the next entry, or after 10 ms.
     public void announceCommits() {
-        division().ifPresent(division -> notes.flushUpTo(division.getRaftLog().getLastCommittedIndex()));
+        division().ifPresent(division -> piggybacking.flushUpTo(division.getRaftLog().getLastCommittedIndex()));
     }
 
     /// Adds a node; it votes once it has received the log. Blocks for up to a minute; may be repeated.
@@ -397,22 +397,22 @@ public final class Consensus implements AutoCloseable {
     /// Writes empty entries until a majority of these members has committed one, or the time is over.
     ///
     /// @return the members that have
-    public Set<Id<Node>> probeQuorum(List<Id<Node>> members, Duration limit) throws InterruptedException {
+    public Set<Id<Node>> probeQuorum(List<Id<Node>> members, Duration timeout) throws InterruptedException {
         Optional<RaftServer.Division> division = division();
-        Set<Id<Node>> present = Set.of();
+        Set<Id<Node>> confirmedNodes = Set.of();
         if (division.isEmpty() || !isLeader()) {
-            return present;
+            return confirmedNodes;
         }
         long index = division.get().getRaftLog().getNextIndex();
-        Deadline end = Deadline.after(limit);
+        Deadline end = Deadline.after(timeout);
         for (long millis = 20;
-                !Voters.isMajority(present, members) && !end.isOver() && readBarrier(end.remaining());
+                !Voters.isMajority(confirmedNodes, members) && !end.isOver() && readBarrier(end.remaining());
                 millis = Math.min(2 * millis, 300)) {
             announceCommits();
             Thread.sleep(millis);
-            present = MemberList.nodesCommittedUpTo(division.get(), index);
+            confirmedNodes = MemberList.nodesCommittedUpTo(division.get(), index);
         }
-        return present;
+        return confirmedNodes;
     }
 
     /// The leader's node as far as this member knows.
@@ -511,23 +511,23 @@ public final class Consensus implements AutoCloseable {
 
     /// Connects to the other members.
     ///
-    /// @param anew whether to replace connections that seem to work
-    void dial(boolean anew) {
-        members().forEach(member -> dial(RaftPeerId.valueOf(member.id()), anew));
+    /// @param replaceOpen whether to replace connections that seem to work
+    void dial(boolean replaceOpen) {
+        members().forEach(member -> dial(RaftPeerId.valueOf(member.id()), replaceOpen));
     }
 
-    private void dial(String nodeId, boolean anew) {
+    private void dial(String nodeId, boolean replaceOpen) {
         Stream.concat(
                         members().stream().map(member -> RaftPeerId.valueOf(member.id())),
-                        notes.senders().map(LogAppender::getFollowerId))
+                        piggybacking.senders().map(LogAppender::getFollowerId))
                 .filter(peer -> Member.nodeOf(peer.toString()).equals(nodeId))
                 .distinct()
-                .forEach(peer -> dial(peer, anew));
+                .forEach(peer -> dial(peer, replaceOpen));
     }
 
     /// The leader's senders to the nodes that it is adding.
     Stream<? extends LogAppender> joinerSenders() {
-        return notes.senders().filter(sender -> sender.getLeaderState().isFollowerBootstrapping(sender.getFollower()));
+        return piggybacking.senders().filter(sender -> sender.getLeaderState().isFollowerBootstrapping(sender.getFollower()));
     }
 
     /// Has Ratis 3.3.0 examine a silent node that it is adding. By itself it may never apply its time limit, and
@@ -539,11 +539,11 @@ public final class Consensus implements AutoCloseable {
                 .forEach(sender -> sender.getLeaderState().onFollowerSuccessAppendEntries(sender.getFollower()));
     }
 
-    private void dial(RaftPeerId peer, boolean anew) {
+    private void dial(RaftPeerId peer, boolean replaceOpen) {
         if (peer.equals(self)) {
             return;
         }
-        if (anew) {
+        if (replaceOpen) {
             connections.replace(peer);
         } else {
             connections.retry(peer);
@@ -581,9 +581,9 @@ public final class Consensus implements AutoCloseable {
     }
 
     /// Learns the data keys and members that are new since this log was created, before it has a vote.
-    public void refreshJoiningInformation(JoiningInformation again) throws IOException {
-        keys.update(known -> known.merge(again.keys()));
-        access.introduce(again.members());
+    public void refreshJoiningInformation(JoiningInformation information) throws IOException {
+        keys.update(known -> known.merge(information.keys()));
+        access.introduce(information.members());
     }
 
     /// Whether its own log lists this member.
@@ -628,11 +628,11 @@ public final class Consensus implements AutoCloseable {
     }
 
     /// Handles another manager's list of members; believed if that manager is a member as far as this one knows.
-    public void onPeerMembership(String nodeId, MemberSet said) {
+    public void onPeerMembership(String nodeId, MemberSet peerMembers) {
         LogAdmission.LocalMembers known = localMembership();
         if (known.nodes().contains(new Id<Node>(nodeId))) {
-            access.onPeerMembership(said);
-            if (known.includesSelf() && said.index() > known.index() && !said.members().contains(self.toString())) {
+            access.onPeerMembership(peerMembers);
+            if (known.includesSelf() && peerMembers.index() > known.index() && !peerMembers.members().contains(self.toString())) {
                 watch.onRemoved();
             }
         }
@@ -644,7 +644,7 @@ public final class Consensus implements AutoCloseable {
     }
 
     private LogAdmission.LocalMembers localMembership() {
-        return division().map(division -> MemberList.localMembership(division, leader())).orElse(MemberList.NOBODY);
+        return division().map(division -> MemberList.localMembership(division, leader())).orElse(MemberList.NO_MEMBERS);
     }
 
     private final class Callers implements SharedPort.RaftCallHooks {

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 public final class DamagedLogException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /// @param what is wrong with the file, such as "entry 7 has a wrong checksum"
-    DamagedLogException(Path file, String what) {
-        super("%s is damaged: %s".formatted(file, what));
+    /// @param damage is wrong with the file, such as "entry 7 has a wrong checksum"
+    DamagedLogException(Path file, String damage) {
+        super("%s is damaged: %s".formatted(file, damage));
     }
 
     /// @param cause its message names the file

@@ -18,11 +18,11 @@ import java.util.TreeMap;
 /// receive a new key, then it is used, and finally it is settled: nothing on disk is encrypted with a former key.
 public final class DataKeys {
     /// Older keys are dropped: what they encrypted was deleted long ago.
-    private static final int KEPT = 100;
+    private static final int KEYS_MAX = 100;
 
     private final TreeMap<Integer, DataKey> keys;
-    private final int used;
-    private final int settled;
+    private final int activeId;
+    private final int settledId;
 
     /// @param purpose why the key was created: another number requests another key; 0 for a swarm without
     ///   autolock
@@ -30,9 +30,9 @@ public final class DataKeys {
 
     private DataKeys(Map<Integer, DataKey> keys, int used, int settled) {
         this.keys = new TreeMap<>(keys);
-        this.used = used;
-        this.settled = settled;
-        while (this.keys.size() > KEPT) {
+        this.activeId = used;
+        this.settledId = settled;
+        while (this.keys.size() > KEYS_MAX) {
             this.keys.pollFirstEntry();
         }
     }
@@ -46,24 +46,24 @@ public final class DataKeys {
     DataKeys withKey(int id, EncryptionKey key, long purpose) {
         var more = new TreeMap<>(keys);
         more.putIfAbsent(id, new DataKey(key, purpose));
-        return new DataKeys(more, used, settled);
+        return new DataKeys(more, activeId, settledId);
     }
 
     /// Encrypts with this key from now on.
     DataKeys withActiveKey(int id) {
-        return keys.containsKey(id) ? new DataKeys(keys, Math.max(used, id), settled) : this;
+        return keys.containsKey(id) ? new DataKeys(keys, Math.max(activeId, id), settledId) : this;
     }
 
     /// Records that nothing on disk is encrypted with a key before this one.
     DataKeys withSettledKey(int id) {
-        return new DataKeys(keys, used, Math.max(settled, id));
+        return new DataKeys(keys, activeId, Math.max(settledId, id));
     }
 
     /// Combines the keys of both and takes the more advanced progress.
     DataKeys merge(DataKeys others) {
         var all = new TreeMap<>(keys);
         all.putAll(others.keys);
-        return new DataKeys(all, Math.max(used, others.used), Math.max(settled, others.settled));
+        return new DataKeys(all, Math.max(activeId, others.activeId), Math.max(settledId, others.settledId));
     }
 
     int newestId() {
@@ -71,11 +71,11 @@ public final class DataKeys {
     }
 
     int activeId() {
-        return used;
+        return activeId;
     }
 
     int settledId() {
-        return settled;
+        return settledId;
     }
 
     /// The purpose of the newest key.
@@ -108,8 +108,8 @@ public final class DataKeys {
     public byte[] encode() {
         var bytes = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(bytes)) {
-            out.writeInt(used);
-            out.writeInt(settled);
+            out.writeInt(activeId);
+            out.writeInt(settledId);
             out.writeByte(keys.size());
             for (var held : keys.entrySet()) {
                 out.writeInt(held.getKey());
@@ -122,11 +122,11 @@ public final class DataKeys {
         return bytes.toByteArray();
     }
 
-    /// @param bound data that must be equal when the content is decrypted; not part of the result
-    byte[] seal(byte[] content, byte[] bound) {
-        byte[] sealed = requireKey(used).seal(content, bound);
+    /// @param associatedData data that must be equal when the content is decrypted; not part of the result
+    byte[] seal(byte[] content, byte[] associatedData) {
+        byte[] sealed = requireKey(activeId).seal(content, associatedData);
         return ByteBuffer.allocate(Integer.BYTES + sealed.length)
-                .putInt(used)
+                .putInt(activeId)
                 .put(sealed)
                 .array();
     }
@@ -138,7 +138,7 @@ public final class DataKeys {
     }
 
     /// @throws IOException if the key is missing or the content was changed
-    byte[] open(byte[] sealed, byte[] bound) throws IOException {
+    byte[] open(byte[] sealed, byte[] associatedData) throws IOException {
         if (sealed.length < Integer.BYTES) {
             throw new IOException("a sealed record is cut");
         }
@@ -146,7 +146,7 @@ public final class DataKeys {
         if (!keys.containsKey(id)) {
             throw new IOException("a record is sealed with data key " + id + ", which this node does not hold");
         }
-        return requireKey(id).open(Arrays.copyOfRange(sealed, Integer.BYTES, sealed.length), bound);
+        return requireKey(id).open(Arrays.copyOfRange(sealed, Integer.BYTES, sealed.length), associatedData);
     }
 
     private EncryptionKey requireKey(int id) {

@@ -30,31 +30,31 @@ final class Elections implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Elections.class.getName());
     private static final int PROBE_MILLIS = 300;
     /// Enough for two probes on a busy host; the candidate waits for 3 s.
-    private static final int PRE_VOTE_MILLIS = 1500;
+    private static final int PRE_VOTE_DELAY_MILLIS_MAX = 1500;
 
     private final Supplier<Optional<RaftServer.Division>> division;
     private final Function<String, Optional<String>> address;
     /// Keeps the order of the effects, and the actor's thread away from Ratis's locks.
-    private final ExecutorService steps = Executors.newSingleThreadExecutor(
+    private final ExecutorService effectExecutor = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("election-steps").daemon().factory());
     /// Opens when the pre-votes that wait now may be answered.
-    private final AtomicReference<CountDownLatch> preVotes = new AtomicReference<>(new CountDownLatch(1));
+    private final AtomicReference<CountDownLatch> preVoteLatch = new AtomicReference<>(new CountDownLatch(1));
 
     private final ActorLoop<Candidacy.Event, Candidacy.Effect> loop;
     private volatile boolean isDeclining;
 
     /// @param address returns a node's `host:port`
-    /// @param broken receives the reason why elections are no longer started
+    /// @param onFailure receives the reason why elections are no longer started
     Elections(
             String nodeId,
             Supplier<Optional<RaftServer.Division>> division,
             Function<String, Optional<String>> address,
-            Consumer<String> broken) {
+            Consumer<String> onFailure) {
         this.division = division;
         this.address = address;
         var candidacy = new Candidacy(new Id<>(nodeId));
         loop = new ActorLoop<>(
-                "elections", candidacy, Candidacy.Woken::new, effect -> steps.execute(() -> perform(effect)), broken);
+                "elections", candidacy, Candidacy.Woken::new, effect -> effectExecutor.execute(() -> perform(effect)), onFailure);
     }
 
     void start() {
@@ -94,9 +94,9 @@ final class Elections implements AutoCloseable {
 
     /// Returns when this member has probed its leader, so that Ratis answers the pre-vote with that knowledge.
     void onPreVoteRequested(String nodeId) {
-        CountDownLatch decided = preVotes.get();
+        CountDownLatch decided = preVoteLatch.get();
         loop.post(new Candidacy.PreVoteRequested(new Id<>(nodeId)));
-        Interrupts.runOrReturn(() -> decided.await(PRE_VOTE_MILLIS, TimeUnit.MILLISECONDS));
+        Interrupts.runOrReturn(() -> decided.await(PRE_VOTE_DELAY_MILLIS_MAX, TimeUnit.MILLISECONDS));
     }
 
     void onMemberAnnounced(String nodeId) {
@@ -111,7 +111,7 @@ final class Elections implements AutoCloseable {
             case Candidacy.ForgetLeader(Id<Node> leader) ->
                 division.get().ifPresent(server -> RatisInternals.forgetLeader(server, leader.value()));
             case Candidacy.RespondToPreVotes _ ->
-                preVotes.getAndSet(new CountDownLatch(1)).countDown();
+                preVoteLatch.getAndSet(new CountDownLatch(1)).countDown();
             case Candidacy.StartElection _ -> {
                 if (!isDeclining) {
                     division.get().ifPresent(RatisInternals::startElection);
@@ -176,6 +176,6 @@ final class Elections implements AutoCloseable {
     @Override
     public void close() {
         loop.close();
-        steps.shutdown();
+        effectExecutor.shutdown();
     }
 }

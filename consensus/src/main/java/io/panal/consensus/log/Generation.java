@@ -40,8 +40,8 @@ record Generation(long number) {
     }
 
     /// Records beside a log that the swarm was recreated without it.
-    static void markSuperseded(Path directory, long by) throws IOException {
-        supersededMarker(directory).save(Long.toString(by).getBytes(StandardCharsets.UTF_8));
+    static void markSuperseded(Path directory, long newGeneration) throws IOException {
+        supersededMarker(directory).save(Long.toString(newGeneration).getBytes(StandardCharsets.UTF_8));
     }
 
     /// Raises a closed log's generation above the one that replaced it, so that nobody stops because of the former

@@ -18,50 +18,50 @@ final class KeyProposals {
     private static final System.Logger LOG = System.getLogger(KeyProposals.class.getName());
     /// Together larger than a segment of the log, so that every member begins a new one: only whole segments are
     /// deleted.
-    private static final int PADDINGS = 7;
+    private static final int PADDING_ENTRIES = 7;
 
     private static final int PADDING_BYTES = 5 << 18;
 
     private final KeyRing ring;
-    private final Submissions submitting;
+    private final Submissions submissions;
     private final AtomicBoolean inProgress = new AtomicBoolean();
     /// The newest key of each node that is being added.
-    private final Queue<Integer> joining = new ConcurrentLinkedQueue<>();
+    private final Queue<Integer> joinerKeyIds = new ConcurrentLinkedQueue<>();
 
-    private volatile long desired;
-    private volatile long knownAt = -1;
+    private volatile long desiredPurpose;
+    private volatile long newestKeyIndex = -1;
 
-    KeyProposals(KeyRing ring, Submissions submitting) {
+    KeyProposals(KeyRing ring, Submissions submissions) {
         this.ring = ring;
-        this.submitting = submitting;
+        this.submissions = submissions;
     }
 
     /// @param purpose 0 requests nothing
     void requestRotation(long purpose) {
-        desired = purpose;
+        desiredPurpose = purpose;
     }
 
     /// Members with the log up to this index have received the newest key.
     void onKeyReceived(long index) {
-        knownAt = index;
+        newestKeyIndex = index;
     }
 
     /// Delays new keys while a node is being added, until [#release].
     ///
-    /// @param known the newest key that the node has
+    /// @param joinerKeyId the newest key that the node has
     /// @return false if the node lacks a key; then nothing is delayed
-    boolean holdForJoiner(int known) {
+    boolean holdForJoiner(int joinerKeyId) {
         // Registered before the check, so that a new key is either seen here or waits.
-        joining.add(known);
-        boolean mayJoin = KeyRotation.mayJoin(known, ring.keys().newestId());
+        joinerKeyIds.add(joinerKeyId);
+        boolean mayJoin = KeyRotation.mayJoin(joinerKeyId, ring.keys().newestId());
         if (!mayJoin) {
-            release(known);
+            release(joinerKeyId);
         }
         return mayJoin;
     }
 
-    void release(int known) {
-        boolean _ = joining.remove(known);
+    void release(int joinerKeyId) {
+        boolean _ = joinerKeyIds.remove(joinerKeyId);
     }
 
     /// Checks for the next step; call this repeatedly on the leader.
@@ -71,16 +71,16 @@ final class KeyProposals {
         }
         DataKeys keys = ring.keys();
         boolean isKnown =
-                allMembersHaveNewestKey(division) && joining.stream().allMatch(known -> KeyRotation.mayJoin(known, keys.newestId()));
+                allMembersHaveNewestKey(division) && joinerKeyIds.stream().allMatch(known -> KeyRotation.mayJoin(known, keys.newestId()));
         var present = new KeyRotation.Keys(keys.newestId(), keys.activeId(), keys.settledId(), keys.purpose(), isKnown);
-        KeyRotation.next(present, desired).ifPresent(step -> {
+        KeyRotation.next(present, desiredPurpose).ifPresent(step -> {
             switch (step) {
                 case KeyRotation.Step.Know(int id, long purpose) ->
                     propose(new KeyStep.Know(id, EncryptionKey.generate(), purpose));
                 case KeyRotation.Step.Use(int id) -> propose(new KeyStep.Use(id));
                 case KeyRotation.Step.Settle(int id) -> {
-                    for (int i = 0; i < PADDINGS; i++) {
-                        submitting.send(Proposal.padding(PADDING_BYTES), _ -> {});
+                    for (int i = 0; i < PADDING_ENTRIES; i++) {
+                        submissions.send(Proposal.padding(PADDING_BYTES), _ -> {});
                     }
                     propose(new KeyStep.Settle(id));
                 }
@@ -89,7 +89,7 @@ final class KeyProposals {
     }
 
     private boolean allMembersHaveNewestKey(RaftServer.Division division) {
-        long index = knownAt;
+        long index = newestKeyIndex;
         Set<String> knowing = division.getCommitInfos().stream()
                 .filter(info -> info.getCommitIndex() >= index)
                 .map(CommitInfoProto::getServer)
@@ -102,7 +102,7 @@ final class KeyProposals {
 
     private void propose(KeyStep step) {
         if (inProgress.compareAndSet(false, true)) {
-            submitting.send(Proposal.keys(step), outcome -> {
+            submissions.send(Proposal.keys(step), outcome -> {
                 inProgress.set(false);
                 LOG.log(
                         INFO,

@@ -8,7 +8,7 @@ import java.util.function.UnaryOperator;
 
 /// This member's data keys, stored encrypted with the disk key. Both may change while the member runs.
 final class KeyRing {
-    private static final byte[] BOUND = {'k'};
+    private static final byte[] ASSOCIATED_DATA = {'k'};
 
     private final ConsensusSettings settings;
     private volatile DataKeys keys;
@@ -49,7 +49,7 @@ final class KeyRing {
 
     private static Optional<byte[]> tryDecrypt(ConsensusSettings settings, byte[] sealed) {
         try {
-            return Optional.of(settings.diskKey().open(sealed, BOUND));
+            return Optional.of(settings.diskKey().open(sealed, ASSOCIATED_DATA));
         } catch (IOException _) {
             return Optional.empty();
         }
@@ -73,10 +73,10 @@ final class KeyRing {
 
     /// Encrypts the keys with another disk key, which is put into use in between; one of the two can read them at
     /// every moment.
-    synchronized void rotateDiskKey(EncryptionKey next, Consensus.DiskKeyChange use) throws IOException {
+    synchronized void rotateDiskKey(EncryptionKey next, Consensus.DiskKeyChange activation) throws IOException {
         DurableFile after = new DurableFile(settings.nextDataKeysFile());
         after.save(encryptKeys(next));
-        use.apply();
+        activation.apply();
         diskKey = next;
         file().save(encryptKeys(next));
         after.remove();
@@ -86,7 +86,7 @@ final class KeyRing {
         return new DurableFile(settings.dataKeysFile());
     }
 
-    private byte[] encryptKeys(EncryptionKey with) {
-        return with.seal(keys.encode(), BOUND);
+    private byte[] encryptKeys(EncryptionKey key) {
+        return key.seal(keys.encode(), ASSOCIATED_DATA);
     }
 }

@@ -72,9 +72,9 @@ sealed interface KeyStep {
                     ? new byte[0]
                     : entry.getStateMachineLogEntry().getLogData().toByteArray();
             if (keys.canOpen(sealed)) {
-                ByteBuffer content = ByteBuffer.wrap(keys.open(sealed, RatisStateMachine.ENTRY));
-                if (Proposal.isKeyStep(content) && Proposal.step(content) instanceof Know told) {
-                    keys = told.applyTo(keys);
+                ByteBuffer content = ByteBuffer.wrap(keys.open(sealed, RatisStateMachine.ENTRY_ASSOCIATED_DATA));
+                if (Proposal.isKeyStep(content) && Proposal.step(content) instanceof Know newKey) {
+                    keys = newKey.applyTo(keys);
                 }
             }
         }

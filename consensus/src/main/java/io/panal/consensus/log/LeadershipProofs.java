@@ -11,18 +11,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One entry answers all requests that came before it was sent, so a thousand readers cost no more than a few.
 final class LeadershipProofs {
-    private final Submissions submitting;
-    private @Nullable CompletableFuture<Boolean> current;
-    private @Nullable CompletableFuture<Boolean> next;
+    private final Submissions submissions;
+    private @Nullable CompletableFuture<Boolean> inFlightProof;
+    private @Nullable CompletableFuture<Boolean> queuedProof;
 
-    LeadershipProofs(Submissions submitting) {
-        this.submitting = submitting;
+    LeadershipProofs(Submissions submissions) {
+        this.submissions = submissions;
     }
 
     /// @return whether this member led after the call and has applied everything acknowledged before it
-    boolean awaitProof(Duration limit) throws InterruptedException {
+    boolean awaitProof(Duration timeout) throws InterruptedException {
         try {
-            return requestProof().get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return requestProof().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
             return false;
         } catch (ExecutionException e) {
@@ -31,30 +31,30 @@ final class LeadershipProofs {
     }
 
     private synchronized CompletableFuture<Boolean> requestProof() {
-        CompletableFuture<Boolean> present = current;
+        CompletableFuture<Boolean> present = inFlightProof;
         if (present == null) {
             return send(new CompletableFuture<>());
         }
         // The present entry may have been sent and acknowledged before this request.
-        CompletableFuture<Boolean> following = next;
+        CompletableFuture<Boolean> following = queuedProof;
         if (following == null) {
             following = new CompletableFuture<>();
-            next = following;
+            queuedProof = following;
         }
         return following;
     }
 
     private synchronized CompletableFuture<Boolean> send(CompletableFuture<Boolean> proof) {
-        current = proof;
-        submitting.send(Proposal.barrier(), outcome -> onBarrierResult(proof, outcome instanceof Submission.Committed));
+        inFlightProof = proof;
+        submissions.send(Proposal.barrier(), outcome -> onBarrierResult(proof, outcome instanceof Submission.Committed));
         return proof;
     }
 
     private void onBarrierResult(CompletableFuture<Boolean> proof, boolean isCommitted) {
         synchronized (this) {
-            CompletableFuture<Boolean> following = next;
-            current = null;
-            next = null;
+            CompletableFuture<Boolean> following = queuedProof;
+            inFlightProof = null;
+            queuedProof = null;
             if (following != null) {
                 CompletableFuture<Boolean> _ = send(following);
             }

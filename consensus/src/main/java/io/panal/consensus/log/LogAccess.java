@@ -11,17 +11,17 @@ import java.util.function.Predicate;
 
 /// Calls the [LogAdmission], which is not thread-safe, from many threads.
 final class LogAccess {
-    private final Stopwatch since = Stopwatch.start();
+    private final Stopwatch uptime = Stopwatch.start();
     private final LogAdmission admission;
     private final Predicate<String> wasEverMember;
-    private final Runnable ask;
+    private final Runnable refreshMembership;
 
-    /// @param introduced members when this one joined; empty if unknown
-    /// @param ask asks the known members for their lists; must not block
-    LogAccess(Set<String> introduced, Predicate<String> wasEverMember, Runnable ask) {
-        admission = new LogAdmission(ids(introduced));
+    /// @param membersAtJoin members when this one joined; empty if unknown
+    /// @param refreshMembership asks the known members for their lists; must not block
+    LogAccess(Set<String> membersAtJoin, Predicate<String> wasEverMember, Runnable refreshMembership) {
+        admission = new LogAdmission(ids(membersAtJoin));
         this.wasEverMember = wasEverMember;
-        this.ask = ask;
+        this.refreshMembership = refreshMembership;
     }
 
     static Set<Id<Node>> ids(Set<String> nodes) {
@@ -36,7 +36,7 @@ final class LogAccess {
             verdict = admission.checkCaller(new Id<>(nodeId), known, wasEverMember.test(nodeId), now());
         }
         if (verdict.shouldQueryMembers()) {
-            ask.run();
+            refreshMembership.run();
         }
         return verdict.isAdmitted();
     }
@@ -46,13 +46,13 @@ final class LogAccess {
     }
 
     /// Handles a known member's list of members.
-    synchronized void onPeerMembership(MemberSet said) {
+    synchronized void onPeerMembership(MemberSet peerMembers) {
         Set<Id<Node>> nodes = new TreeSet<>();
-        said.members().forEach(member -> nodes.add(new Id<>(Member.nodeOf(member))));
-        admission.onPeerMembers(new LogAdmission.PeerMembers(said.index(), nodes), now());
+        peerMembers.members().forEach(member -> nodes.add(new Id<>(Member.nodeOf(member))));
+        admission.onPeerMembers(new LogAdmission.PeerMembers(peerMembers.index(), nodes), now());
     }
 
     private Instant now() {
-        return Instant.EPOCH.plus(since.elapsed());
+        return Instant.EPOCH.plus(uptime.elapsed());
     }
 }

@@ -136,15 +136,15 @@ final class LogCheck {
 
     /// The file has no checksum, but its term is never lower than an entry's.
     ///
-    /// @param logged the term of the last entry; -1 if there is none
-    private static void verifyVote(Path file, long logged) throws IOException {
+    /// @param lastEntryTerm the term of the last entry; -1 if there is none
+    private static void verifyVote(Path file, long lastEntryTerm) throws IOException {
         if (!Files.exists(file)) {
             throw new DamagedLogException(file, "it is missing");
         }
         var vote = new Properties();
         try {
             vote.load(new StringReader(Files.readString(file, StandardCharsets.ISO_8859_1)));
-            if (Long.parseLong(vote.getProperty("term", "")) < logged || vote.getProperty("votedFor") == null) {
+            if (Long.parseLong(vote.getProperty("term", "")) < lastEntryTerm || vote.getProperty("votedFor") == null) {
                 throw new DamagedLogException(file, "its term or vote does not fit the log");
             }
         } catch (IllegalArgumentException _) {

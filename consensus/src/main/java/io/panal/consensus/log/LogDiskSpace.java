@@ -14,7 +14,7 @@ public record LogDiskSpace(Path directory) {
     private static final long FREE_BYTES_MIN = 48L << 20;
     /// More than the limit for stopping, so that small changes of other programs' files do not stop and start the
     /// member repeatedly.
-    private static final long FREE_BYTES_AGAIN = 64L << 20;
+    private static final long FREE_BYTES_TO_RESUME = 64L << 20;
     private static final int RESERVE_BYTES = 8 << 20;
 
     /// Returns the problem in a sentence for a user; empty if there is enough space.
@@ -24,7 +24,7 @@ public record LogDiskSpace(Path directory) {
 
     /// Like [#findShortage], for a member that stopped because of it.
     public Optional<String> findShortageForRestart() {
-        return findShortageBelow(FREE_BYTES_AGAIN);
+        return findShortageBelow(FREE_BYTES_TO_RESUME);
     }
 
     /// Returns a sentence for a user if the disk refuses writes although it has room. Blocks on a frozen disk.

@@ -18,7 +18,7 @@ final class LogExtent {
     private static final int BYTES = 2 * Long.BYTES;
 
     private final Path file;
-    private long noted = RaftLog.INVALID_LOG_INDEX;
+    private long recordedIndex = RaftLog.INVALID_LOG_INDEX;
 
     LogExtent(Path file) {
         this.file = file;
@@ -35,12 +35,12 @@ final class LogExtent {
     /// Notes the last entry that is both committed and on this disk; no leader removes that one.
     synchronized void recordLastIndex(RaftLog log) {
         long index = Math.min(log.getLastCommittedIndex(), log.getFlushIndex());
-        if (index <= noted) {
+        if (index <= recordedIndex) {
             return;
         }
         try (var out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             out.write(ByteBuffer.allocate(BYTES).putLong(index).putLong(~index).flip());
-            noted = index;
+            recordedIndex = index;
         } catch (IOException failed) {
             LOG.log(DEBUG, () -> "could not note the log's last entry; the next check does it reason=" + failed);
         }

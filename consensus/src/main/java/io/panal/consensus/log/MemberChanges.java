@@ -32,7 +32,7 @@ import org.apache.ratis.server.RaftServer;
 
 /// Changes the members and the leader, one change at a time.
 final class MemberChanges {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
     private static final long TRANSFER_MILLIS = 5000;
 
     private final RaftServer server;
@@ -191,7 +191,7 @@ final class MemberChanges {
 
     private static ChangeResult awaitResult(CompletableFuture<RaftClientReply> future) throws InterruptedException {
         try {
-            RaftClientReply reply = future.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            RaftClientReply reply = future.get(CHANGE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             if (reply.isSuccess()) {
                 return new ChangeResult.Done();
             }
@@ -204,7 +204,7 @@ final class MemberChanges {
         } catch (ExecutionException e) {
             return new ChangeResult.Failed(String.valueOf(e.getCause()));
         } catch (TimeoutException _) {
-            return new ChangeResult.Failed("no response within " + LIMIT.toSeconds() + " s");
+            return new ChangeResult.Failed("no response within " + CHANGE_TIMEOUT.toSeconds() + " s");
         }
     }
 

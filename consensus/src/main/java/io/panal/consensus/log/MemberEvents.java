@@ -24,7 +24,7 @@ interface MemberEvents {
     void onKeysSettled();
 
     /// A file that a follower needs is damaged; the state in memory is still right.
-    void onFileDamaged(String what);
+    void onFileDamaged(String damage);
 
     void onFatalFailure(String reason);
 }

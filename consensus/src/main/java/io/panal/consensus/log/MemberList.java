@@ -19,7 +19,7 @@ import org.apache.ratis.server.RaftServer;
 /// Reads the list of members from a member's log.
 final class MemberList {
     /// For a member without a log.
-    static final LogAdmission.LocalMembers NOBODY = new LogAdmission.LocalMembers(-1, Set.of(), false, 0, Optional.empty());
+    static final LogAdmission.LocalMembers NO_MEMBERS = new LogAdmission.LocalMembers(-1, Set.of(), false, 0, Optional.empty());
 
     private MemberList() {}
 
@@ -60,17 +60,17 @@ final class MemberList {
                         .map(Member::id)
                         .toList());
         boolean isSettled = settled.isPresent();
-        Set<Id<Node>> answering = new TreeSet<>(Set.of(node(division.getId().toString())));
+        Set<Id<Node>> responsiveNodes = new TreeSet<>(Set.of(node(division.getId().toString())));
         for (RaftProtos.ServerRpcProto follower : role.getLeaderInfo().getFollowerInfoList()) {
             String name = follower.getId().getId().toStringUtf8();
             isSettled &= names.contains(name);
             if (follower.getLastRpcElapsedTimeMs() < Voters.SILENCE_LIMIT.toMillis()) {
-                answering.add(node(name));
+                responsiveNodes.add(node(name));
             }
         }
         Map<Id<Node>, String> members = new TreeMap<>();
         names.forEach(name -> members.put(node(name), name));
-        return new Voters(generation, members, answering, isSettled);
+        return new Voters(generation, members, responsiveNodes, isSettled);
     }
 
     /// The members that have told the leader that they have committed an entry.

@@ -110,13 +110,13 @@ final class MemberNames extends NameResolverProvider {
 
         @Override
         public void refresh() {
-            Listener2 told = listener;
-            if (told != null) {
+            Listener2 currentListener = listener;
+            if (currentListener != null) {
                 StatusOr<List<EquivalentAddressGroup>> response = address(memberId)
                         .map(found -> StatusOr.fromValue(List.of(new EquivalentAddressGroup(socketAddress(found)))))
                         .orElseGet(() -> StatusOr.fromStatus(
                                 Status.UNAVAILABLE.withDescription("no address is known for " + memberId)));
-                told.onResult(ResolutionResult.newBuilder()
+                currentListener.onResult(ResolutionResult.newBuilder()
                         .setAddressesOrError(response)
                         .build());
             }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Ratis keeps a failed member in the process without reporting it, and may not report a long time without a leader.
 final class MemberWatch implements MemberEvents {
     private static final long NOT_LEADING = -1;
-    private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final int CHECKS_PER_DISK_CHECK = 2;
     private static final Duration REMOVED_AFTER = Duration.ofSeconds(3);
     private static final Duration REPLACE_AFTER = Duration.ofSeconds(8);
@@ -29,40 +29,40 @@ final class MemberWatch implements MemberEvents {
     private final Consensus consensus;
     private final ConsensusSettings settings;
     private final ConsensusListener listener;
-    private final LogDiskSpace room;
+    private final LogDiskSpace diskSpace;
     private final LogExtent extent;
     private final LastAppend lastAppend = new LastAppend();
     private final FlushWatch flushes;
-    private final Thread watch;
+    private final Thread checkThread;
     private volatile boolean ended;
     private long checks;
 
     private long leadingTerm = NOT_LEADING;
     private boolean broken;
     private boolean wasMember;
-    private volatile boolean gone;
+    private volatile boolean isRemoved;
     private volatile boolean hasFailedDisk;
     private Optional<String> leader = Optional.empty();
     private List<Member> members = List.of();
-    private @Nullable Stopwatch missing;
-    private long applied = Long.MIN_VALUE;
-    private Duration timeout = REPLACE_AFTER;
-    private Deadline replace = Deadline.after(REPLACE_AFTER);
+    private @Nullable Stopwatch sinceUnlisted;
+    private long lastAppliedIndex = Long.MIN_VALUE;
+    private Duration reconnectBackoff = REPLACE_AFTER;
+    private Deadline reconnectDeadline = Deadline.after(REPLACE_AFTER);
     private volatile Stopwatch sinceProgress = Stopwatch.start();
 
     MemberWatch(Consensus consensus, ConsensusSettings settings, ConsensusListener listener) {
         this.consensus = consensus;
         this.settings = settings;
         this.listener = listener;
-        this.room = new LogDiskSpace(settings.directory());
+        this.diskSpace = new LogDiskSpace(settings.directory());
         extent = new LogExtent(settings.lastEntryFile());
         flushes = new FlushWatch(consensus);
-        watch = LastingThreads.platform("consensus-watch").unstarted(this::runChecks);
+        checkThread = LastingThreads.platform("consensus-watch").unstarted(this::runChecks);
     }
 
     void begin() throws IOException {
-        room.reserveSpace();
-        watch.start();
+        diskSpace.reserveSpace();
+        checkThread.start();
         flushes.start();
     }
 
@@ -75,7 +75,7 @@ final class MemberWatch implements MemberEvents {
                     .ifPresent(division -> extent.recordLastIndex(division.getRaftLog()));
         }
         ended = true;
-        LockSupport.unpark(watch);
+        LockSupport.unpark(checkThread);
     }
 
     @Override
@@ -155,8 +155,8 @@ final class MemberWatch implements MemberEvents {
     }
 
     @Override
-    public void onFileDamaged(String what) {
-        consensus.snapshots().replaceDamaged(what);
+    public void onFileDamaged(String damage) {
+        consensus.snapshots().replaceDamaged(damage);
     }
 
     @Override
@@ -178,13 +178,13 @@ final class MemberWatch implements MemberEvents {
     }
 
     boolean isRemoved() {
-        return gone;
+        return isRemoved;
     }
 
     /// Handles the other members' report that this one was removed.
     synchronized void onRemoved() {
-        if (!gone && !ended) {
-            gone = true;
+        if (!isRemoved && !ended) {
+            isRemoved = true;
             onNotLeader();
             listener.onRemoved();
         }
@@ -196,10 +196,10 @@ final class MemberWatch implements MemberEvents {
             return;
         }
         // No daemon can start on such a disk. This one stays, to report the disk and to hand its volumes over.
-        Optional<String> diskFailure = room.findWriteFailure();
+        Optional<String> diskFailure = diskSpace.findWriteFailure();
         diskFailure.ifPresentOrElse(listener::onHalted, () -> listener.onFailed(reason));
         hasFailedDisk = diskFailure.isPresent();
-        LockSupport.unpark(watch);
+        LockSupport.unpark(checkThread);
     }
 
     /// @return false if it had already stopped
@@ -214,7 +214,7 @@ final class MemberWatch implements MemberEvents {
 
     private void runChecks() {
         while (!ended) {
-            LockSupport.parkNanos(PERIOD.toNanos());
+            LockSupport.parkNanos(CHECK_INTERVAL.toNanos());
             if (!ended) {
                 try {
                     checkOnce();
@@ -233,13 +233,13 @@ final class MemberWatch implements MemberEvents {
             consensus.close();
             return;
         }
-        Optional<String> full = ++checks % CHECKS_PER_DISK_CHECK == 0 ? room.findShortage() : Optional.empty();
+        Optional<String> full = ++checks % CHECKS_PER_DISK_CHECK == 0 ? diskSpace.findShortage() : Optional.empty();
         if (full.isPresent()) {
             halt(full.get());
             return;
         }
         consensus.division().ifPresent(division -> {
-            if (gone) {
+            if (isRemoved) {
                 return;
             }
             LifeCycle.State state = division.getInfo().getLifeCycleState();
@@ -275,7 +275,7 @@ final class MemberWatch implements MemberEvents {
         }
         consensus.close();
         try {
-            room.releaseReserve();
+            diskSpace.releaseReserve();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete the reserve file", e);
         }
@@ -287,11 +287,11 @@ final class MemberWatch implements MemberEvents {
         boolean member = containsSelf(MemberChanges.members(division.getRaftConf()));
         if (member || !wasMember) {
             wasMember = member;
-            missing = null;
+            sinceUnlisted = null;
             return false;
         }
-        Stopwatch since = missing == null ? Stopwatch.start() : missing;
-        missing = since;
+        Stopwatch since = sinceUnlisted == null ? Stopwatch.start() : sinceUnlisted;
+        sinceUnlisted = since;
         return closed || since.hasReached(REMOVED_AFTER);
     }
 
@@ -304,11 +304,11 @@ final class MemberWatch implements MemberEvents {
     // votes, so it happens less and less often: on a busy host a vote takes time.
     private void checkConnections() {
         if (consensus.leader().isPresent()) {
-            timeout = REPLACE_AFTER;
-            replace = Deadline.after(timeout);
-        } else if (replace.isOver()) {
-            timeout = timeout.multipliedBy(2);
-            replace = Deadline.after(timeout);
+            reconnectBackoff = REPLACE_AFTER;
+            reconnectDeadline = Deadline.after(reconnectBackoff);
+        } else if (reconnectDeadline.isOver()) {
+            reconnectBackoff = reconnectBackoff.multipliedBy(2);
+            reconnectDeadline = Deadline.after(reconnectBackoff);
             consensus.dial(true);
         } else {
             consensus.dial(false);
@@ -318,8 +318,8 @@ final class MemberWatch implements MemberEvents {
     private void checkProgress(RaftServer.Division division) {
         long now = division.getInfo().getLastAppliedIndex();
         boolean waiting = division.getRaftLog().getLastCommittedIndex() > now;
-        if (now != applied || !waiting) {
-            applied = now;
+        if (now != lastAppliedIndex || !waiting) {
+            lastAppliedIndex = now;
             sinceProgress = Stopwatch.start();
         } else if (sinceProgress.hasReached(STUCK_AFTER)) {
             onFatalFailure("no committed entry was applied for " + STUCK_AFTER.toSeconds() + " s");

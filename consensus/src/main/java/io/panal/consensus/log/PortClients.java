@@ -19,39 +19,39 @@ import java.util.Optional;
 /// nodes do not count.
 final class PortClients {
     /// A thousand nodes that return at once each need a handshake of some milliseconds.
-    static final int STRANGERS_MAX = 256;
+    static final int UNTRUSTED_CONNECTIONS_MAX = 256;
     /// A joining node needs two.
-    static final int HANDSHAKES_AT_ONCE = 100;
+    static final int HANDSHAKE_BURST = 100;
 
     /// A handshake takes up to 12 ms of a processor.
-    static final Duration ANOTHER_AFTER = Duration.ofSeconds(2);
+    static final Duration HANDSHAKE_REFILL_INTERVAL = Duration.ofSeconds(2);
     /// For addresses that nodes use: their containers and other hosts behind the same router share the address.
-    static final Duration ANOTHER_AFTER_OF_NODES = Duration.ofMillis(100);
+    static final Duration NODE_HANDSHAKE_REFILL_INTERVAL = Duration.ofMillis(100);
     /// A node has one connection to each manager for its agent; a manager has a few more.
     static final int CONNECTIONS_PER_NODE = 100;
 
-    private static final int SOURCES_REMEMBERED = 4096;
+    private static final int TRACKED_SOURCES_MAX = 4096;
 
     private final InstantSource time;
-    private final Budget strangers = new Budget(STRANGERS_MAX);
+    private final Budget untrustedBudget = new Budget(UNTRUSTED_CONNECTIONS_MAX);
     private final Map<String, Allowance> allowances = new AllowanceCache();
-    private final Map<String, Integer> nodes = new HashMap<>();
+    private final Map<String, Integer> connectionCountsByNodeId = new HashMap<>();
 
     /// How many handshakes an address may still begin.
     private static final class Allowance {
-        private double left = HANDSHAKES_AT_ONCE;
-        private Instant since;
+        private double tokens = HANDSHAKE_BURST;
+        private Instant lastRefill;
         private boolean hasNodes;
 
         Allowance(Instant now) {
-            since = now;
+            lastRefill = now;
         }
 
         void refill(Instant now) {
-            Duration each = hasNodes ? ANOTHER_AFTER_OF_NODES : ANOTHER_AFTER;
-            double more = (double) Duration.between(since, now).toNanos() / each.toNanos();
-            left = Math.min(HANDSHAKES_AT_ONCE, left + more);
-            since = now;
+            Duration refillInterval = hasNodes ? NODE_HANDSHAKE_REFILL_INTERVAL : HANDSHAKE_REFILL_INTERVAL;
+            double more = (double) Duration.between(lastRefill, now).toNanos() / refillInterval.toNanos();
+            tokens = Math.min(HANDSHAKE_BURST, tokens + more);
+            lastRefill = now;
         }
     }
 
@@ -64,7 +64,7 @@ final class PortClients {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Allowance> eldest) {
-            return size() > SOURCES_REMEMBERED;
+            return size() > TRACKED_SOURCES_MAX;
         }
     }
 
@@ -91,10 +91,10 @@ final class PortClients {
         Instant now = time.instant();
         Allowance allowance = allowances.computeIfAbsent(source, _ -> new Allowance(now));
         allowance.refill(now);
-        if (allowance.left < 1) {
+        if (allowance.tokens < 1) {
             return Optional.empty();
         }
-        allowance.left--;
+        allowance.tokens--;
         return Optional.of(new Client(source, close));
     }
 
@@ -106,7 +106,7 @@ final class PortClients {
 
         private Client(String source, Runnable close) {
             this.source = source;
-            this.share = strangers.take(source, 1, close);
+            this.share = untrustedBudget.take(source, 1, close);
         }
 
         /// Registers the connection's node after it has sent its certificate.
@@ -118,12 +118,12 @@ final class PortClients {
                     return false;
                 }
                 Allowance allowance = allowances.computeIfAbsent(source, _ -> new Allowance(time.instant()));
-                allowance.left++;
+                allowance.tokens++;
                 allowance.hasNodes = true;
-                if (nodes.getOrDefault(nodeId, 0) >= CONNECTIONS_PER_NODE) {
+                if (connectionCountsByNodeId.getOrDefault(nodeId, 0) >= CONNECTIONS_PER_NODE) {
                     return false;
                 }
-                int _ = nodes.merge(nodeId, 1, Integer::sum);
+                int _ = connectionCountsByNodeId.merge(nodeId, 1, Integer::sum);
                 node = Optional.of(nodeId);
                 return true;
             }
@@ -133,7 +133,7 @@ final class PortClients {
         void unregister() {
             synchronized (PortClients.this) {
                 share.close();
-                node.ifPresent(known -> nodes.computeIfPresent(known, (_, open) -> open == 1 ? null : open - 1));
+                node.ifPresent(known -> connectionCountsByNodeId.computeIfPresent(known, (_, open) -> open == 1 ? null : open - 1));
                 node = Optional.empty();
             }
         }

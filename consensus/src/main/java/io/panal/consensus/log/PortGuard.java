@@ -27,11 +27,11 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 /// gRPC's own limits are the same for all callers and apply only after the handshake.
 final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
     /// A request to join may wait for 10 s until it is committed.
-    private static final Duration STRANGERS_TIME_MAX = Duration.ofSeconds(20);
+    private static final Duration UNTRUSTED_LIFETIME_MAX = Duration.ofSeconds(20);
     /// Enough for the handshake and one request to join with many engine labels.
-    private static final int STRANGERS_BYTES_MAX = 32 << 10;
+    private static final int UNTRUSTED_BYTES_MAX = 32 << 10;
     /// A joining node makes one. With compressed headers, 15 bytes open a call that takes kilobytes of memory.
-    private static final int STRANGERS_CALLS_MAX = 8;
+    private static final int UNTRUSTED_CALLS_MAX = 8;
 
     private final InternalProtocolNegotiator.ProtocolNegotiator tls;
     private final PortClients clients = new PortClients();
@@ -67,7 +67,7 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
     /// The first handler, which sees incoming data still encrypted.
     private final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
         private Optional<PortClients.Client> client = Optional.empty();
-        private boolean isStranger = true;
+        private boolean isUntrusted = true;
         private long bytes;
 
         /// Counts calls before gRPC sees them. After the error, Netty parses nothing more of the connection.
@@ -89,7 +89,7 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
                     int padding,
                     boolean isLast)
                     throws Http2Exception {
-                if (isStranger && ++count > STRANGERS_CALLS_MAX) {
+                if (isUntrusted && ++count > UNTRUSTED_CALLS_MAX) {
                     throw Http2Exception.connectionError(
                             Http2Error.ENHANCE_YOUR_CALM, "too many calls without a certificate");
                 }
@@ -109,7 +109,7 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
                 return;
             }
             var limit = here.executor()
-                    .schedule(() -> closeAfterTimeLimit(here), STRANGERS_TIME_MAX.toMillis(), TimeUnit.MILLISECONDS);
+                    .schedule(() -> closeAfterTimeLimit(here), UNTRUSTED_LIFETIME_MAX.toMillis(), TimeUnit.MILLISECONDS);
             // The timer would keep a closed connection's buffers in memory, and thousands of nodes may be trying.
             var _ = here.channel().closeFuture().addListener(_ -> limit.cancel(false));
             here.fireChannelActive();
@@ -120,19 +120,19 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
         }
 
         private void closeAfterTimeLimit(ChannelHandlerContext here) {
-            if (isStranger) {
+            if (isUntrusted) {
                 closeConnection(here);
             }
         }
 
         @Override
         public void channelRead(ChannelHandlerContext here, Object message) {
-            if (isStranger && message instanceof ByteBuf read) {
+            if (isUntrusted && message instanceof ByteBuf read) {
                 if (bytes == 0) {
                     awaitCertificate(here);
                 }
                 bytes += read.readableBytes();
-                if (bytes > STRANGERS_BYTES_MAX) {
+                if (bytes > UNTRUSTED_BYTES_MAX) {
                     read.release();
                     closeConnection(here);
                     return;
@@ -148,8 +148,8 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
                         ? NodeName.of(handshake.engine().getSession()).map(NodeName::nodeId)
                         : Optional.empty();
                 if (node.isPresent()) {
-                    isStranger = false;
-                    if (client.filter(shown -> shown.assignToNode(node.get())).isEmpty()) {
+                    isUntrusted = false;
+                    if (client.filter(registration -> registration.assignToNode(node.get())).isEmpty()) {
                         closeConnection(here);
                     }
                 }

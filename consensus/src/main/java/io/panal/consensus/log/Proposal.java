@@ -15,7 +15,7 @@ final class Proposal implements Message {
     private static final byte KEYS = 2;
 
     private final ByteString content;
-    private volatile boolean started;
+    private volatile boolean isAppendStarted;
 
     private Proposal(ByteString content) {
         this.content = content;
@@ -72,10 +72,10 @@ final class Proposal implements Message {
     /// Whether the leader has begun to append the entry: after that, a failure does not tell whether it is in the
     /// log.
     boolean mayBeInTheLog() {
-        return started;
+        return isAppendStarted;
     }
 
     void markAppendStarted() {
-        started = true;
+        isAppendStarted = true;
     }
 }

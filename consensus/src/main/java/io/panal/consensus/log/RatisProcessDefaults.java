@@ -8,10 +8,10 @@ import org.apache.ratis.util.ExitUtils;
 final class RatisProcessDefaults {
     private static final System.Logger LOG = System.getLogger(RatisProcessDefaults.class.getName());
     // Kept in a field, because the logging system drops loggers without references.
-    private static final Logger QUIET = Logger.getLogger("org.apache.ratis");
+    private static final Logger RATIS_LOGGER = Logger.getLogger("org.apache.ratis");
 
     static {
-        QUIET.setLevel(Level.SEVERE);
+        RATIS_LOGGER.setLevel(Level.SEVERE);
         disableProcessExit();
     }
 

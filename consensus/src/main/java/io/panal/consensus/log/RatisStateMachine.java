@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// Our state as a state machine of Ratis: encrypts entries before they are appended, decrypts them before they are
 /// applied, and stops the member after a failure.
 final class RatisStateMachine extends BaseStateMachine {
-    static final byte[] ENTRY = {'e'};
+    static final byte[] ENTRY_ASSOCIATED_DATA = {'e'};
 
     private static final System.Logger LOG = System.getLogger(RatisStateMachine.class.getName());
 
@@ -52,12 +52,12 @@ final class RatisStateMachine extends BaseStateMachine {
     private final Supplier<Retention> retention;
     private final SnapshotStorage storage = new SnapshotStorage();
     /// Keys that may be needed for the next snapshot, which can replace the entries that contain them.
-    private volatile Optional<DataKeys> ahead = Optional.empty();
+    private volatile Optional<DataKeys> keysForIncomingSnapshot = Optional.empty();
 
     /// Held while the state and the index of its last entry do not agree.
-    private final Object applying = new Object();
+    private final Object applyLock = new Object();
     /// Where Ratis receives snapshots.
-    private volatile Optional<Path> received = Optional.empty();
+    private volatile Optional<Path> incomingSnapshotDirectory = Optional.empty();
 
     /// Index of the newest snapshot; 0 if there is none.
     private long snapshotIndex;
@@ -106,7 +106,7 @@ final class RatisStateMachine extends BaseStateMachine {
         super.initialize(server, group, place);
         storage.init(place);
         SnapshotDraft.deleteAll(place.getStorageDir().getStateMachineDir().toPath());
-        received = Optional.of(place.getStorageDir().getTmpDir().toPath());
+        incomingSnapshotDirectory = Optional.of(place.getStorageDir().getTmpDir().toPath());
         deletePartialSnapshots();
         getLifeCycle().startAndTransition(this::loadLatestSnapshot);
     }
@@ -118,8 +118,8 @@ final class RatisStateMachine extends BaseStateMachine {
     /// Deletes what has arrived of snapshots that failed. Ratis 3.3.0 keeps each attempt.
     void deletePartialSnapshots() {
         try {
-            if (received.isPresent()) {
-                FileTrees.delete(received.get());
+            if (incomingSnapshotDirectory.isPresent()) {
+                FileTrees.delete(incomingSnapshotDirectory.get());
             }
         } catch (IOException failed) {
             LOG.log(INFO, () -> "could not delete an incomplete snapshot; the next attempt does it reason=" + failed);
@@ -134,7 +134,7 @@ final class RatisStateMachine extends BaseStateMachine {
         try {
             RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
             TermIndex last = getLastAppliedTermIndex();
-            ahead = Optional.of(KeyStep.collectKeys(log, last == null ? 0 : last.getIndex() + 1, keys.keys()));
+            keysForIncomingSnapshot = Optional.of(KeyStep.collectKeys(log, last == null ? 0 : last.getIndex() + 1, keys.keys()));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read entries that a snapshot replaces", e);
         }
@@ -145,7 +145,7 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         try {
-            synchronized (applying) {
+            synchronized (applyLock) {
                 getLifeCycle().startAndTransition(this::loadLatestSnapshot);
             }
         } catch (IOException | RuntimeException e) {
@@ -175,13 +175,13 @@ final class RatisStateMachine extends BaseStateMachine {
             verify(file);
             throw e;
         }
-        ahead = Optional.empty();
+        keysForIncomingSnapshot = Optional.empty();
         setLastAppliedTermIndex(snapshot.getTermIndex());
     }
 
     private InputStream openDecryptingStream(Path file) throws IOException {
         return new BufferedInputStream(new SealedInput(
-                ahead.orElseGet(keys::keys),
+                keysForIncomingSnapshot.orElseGet(keys::keys),
                 new BufferedInputStream(new FileInputStream(file.toFile())),
                 events::onSnapshotChunkLoaded));
     }
@@ -199,8 +199,8 @@ final class RatisStateMachine extends BaseStateMachine {
     // A member that receives a snapshot misses the entries with keys.
     private void mergeSnapshotKeys(InputStream in, long index) throws IOException {
         var data = new DataInputStream(in);
-        DataKeys told = DataKeys.decode(data.readNBytes(data.readInt()));
-        keys.update(known -> known.merge(told));
+        DataKeys snapshotKeys = DataKeys.decode(data.readNBytes(data.readInt()));
+        keys.update(known -> known.merge(snapshotKeys));
         events.onKeyReceived(index);
     }
 
@@ -229,7 +229,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     /// Begins the snapshot that [#takeSnapshot] publishes next.
     SnapshotDraft beginSnapshot() throws IOException {
-        synchronized (applying) {
+        synchronized (applyLock) {
             SnapshotDraft next = createDraft(getLastAppliedTermIndex());
             draft.set(Optional.of(next));
             return next;
@@ -273,7 +273,7 @@ final class RatisStateMachine extends BaseStateMachine {
                 .setStateMachine(this)
                 .setClientRequest(request)
                 .setServerRole(RaftPeerRole.LEADER)
-                .setLogData(ByteString.copyFrom(keys.keys().seal(content, ENTRY)))
+                .setLogData(ByteString.copyFrom(keys.keys().seal(content, ENTRY_ASSOCIATED_DATA)))
                 .setStateMachineContext(content)
                 .build();
     }
@@ -285,9 +285,9 @@ final class RatisStateMachine extends BaseStateMachine {
             byte[] content = transaction.getStateMachineContext() instanceof byte[] known
                     ? known
                     : keys.keys()
-                            .open(entry.getStateMachineLogEntry().getLogData().toByteArray(), ENTRY);
+                            .open(entry.getStateMachineLogEntry().getLogData().toByteArray(), ENTRY_ASSOCIATED_DATA);
             Message response;
-            synchronized (applying) {
+            synchronized (applyLock) {
                 response = apply(entry.getTerm(), entry.getIndex(), ByteBuffer.wrap(content));
                 updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             }

@@ -15,8 +15,8 @@ final class SealedInput extends BlockInput {
     private final Runnable progress;
     private byte[] chunk = new byte[0];
     private int position;
-    private long number;
-    private boolean last;
+    private long chunkNumber;
+    private boolean isLastChunk;
 
     /// @param progress runs after each chunk
     SealedInput(DataKeys keys, InputStream in, Runnable progress) {
@@ -28,7 +28,7 @@ final class SealedInput extends BlockInput {
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
         while (position == chunk.length) {
-            if (last) {
+            if (isLastChunk) {
                 return -1;
             }
             nextChunk();
@@ -45,12 +45,12 @@ final class SealedInput extends BlockInput {
     }
 
     private void nextChunk() throws IOException {
-        last = in.readBoolean();
+        isLastChunk = in.readBoolean();
         int length = in.readInt();
         if (length < 0 || length > SEALED_BYTES_MAX) {
             throw new IOException("a snapshot's chunk has the impossible length " + length);
         }
-        chunk = keys.open(in.readNBytes(length), SealedOutput.associatedData(number++, last));
+        chunk = keys.open(in.readNBytes(length), SealedOutput.associatedData(chunkNumber++, isLastChunk));
         position = 0;
         progress.run();
     }

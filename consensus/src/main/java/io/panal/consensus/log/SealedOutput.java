@@ -14,7 +14,7 @@ final class SealedOutput extends BlockOutput {
     private final DataKeys keys;
     private final DataOutputStream out;
     private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
-    private long number;
+    private long chunkNumber;
 
     SealedOutput(DataKeys keys, OutputStream out) {
         this.keys = keys;
@@ -52,7 +52,7 @@ final class SealedOutput extends BlockOutput {
         var content = new byte[chunk.remaining()];
         chunk.get(content);
         chunk.clear();
-        byte[] sealed = keys.seal(content, associatedData(number++, last));
+        byte[] sealed = keys.seal(content, associatedData(chunkNumber++, last));
         out.writeBoolean(last);
         out.writeInt(sealed.length);
         out.write(sealed);

@@ -19,8 +19,8 @@ import org.apache.ratis.server.leader.LogAppender;
 /// Ratis would create its own TLS with Netty's builder, which first tests a sample key and loads all of Bouncy Castle
 /// for it: 0.3 s of processor time at each start of a manager.
 final class SecureRpc implements RpcType {
-    private static final String IDENTITY = "panal.identity";
-    private static final String NOTES = "panal.notes";
+    private static final String IDENTITY_PARAMETER = "panal.identity";
+    private static final String PIGGYBACKING_PARAMETER = "panal.notes";
 
     /// Ratis creates the object by the name of its class.
     SecureRpc() {}
@@ -30,10 +30,10 @@ final class SecureRpc implements RpcType {
     }
 
     /// @param port services of this member's port, which has its own TLS
-    static Parameters parameters(Identity identity, GrpcServices.Customizer port, CommitPiggybacking notes) {
+    static Parameters parameters(Identity identity, GrpcServices.Customizer port, CommitPiggybacking piggybacking) {
         var parameters = new Parameters();
-        parameters.put(IDENTITY, identity, Identity.class);
-        parameters.put(NOTES, notes, CommitPiggybacking.class);
+        parameters.put(IDENTITY_PARAMETER, identity, Identity.class);
+        parameters.put(PIGGYBACKING_PARAMETER, piggybacking, CommitPiggybacking.class);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, port);
         return parameters;
     }
@@ -58,7 +58,7 @@ final class SecureRpc implements RpcType {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
-            return parameters.getNonNull(NOTES, CommitPiggybacking.class).createSender(leader, state, follower);
+            return parameters.getNonNull(PIGGYBACKING_PARAMETER, CommitPiggybacking.class).createSender(leader, state, follower);
         }
 
         @Override
@@ -66,7 +66,7 @@ final class SecureRpc implements RpcType {
             return GrpcServicesImpl.newBuilder()
                     .setServer(server)
                     .setCustomizer(GrpcConfigKeys.Server.servicesCustomizer(parameters))
-                    .setServerSslContextForClient(RatisTls.client(parameters.getNonNull(IDENTITY, Identity.class)))
+                    .setServerSslContextForClient(RatisTls.client(parameters.getNonNull(IDENTITY_PARAMETER, Identity.class)))
                     .build();
         }
     }

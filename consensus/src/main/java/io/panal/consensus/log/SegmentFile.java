@@ -25,7 +25,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 /// @param first index of its first entry
 /// @param last index of its last entry; empty for the file that is still written
 record SegmentFile(Path path, long first, Optional<Long> last) {
-    private static final Pattern NAME = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
+    private static final Pattern FILE_NAME_PATTERN = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     /// A disk writes a sector completely or not at all.
     private static final int SECTOR_BYTES = 512;
@@ -34,7 +34,7 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
 
     /// @return empty if the file has another kind of name
     static Optional<SegmentFile> of(Path path) {
-        Matcher name = NAME.matcher(path.getFileName().toString());
+        Matcher name = FILE_NAME_PATTERN.matcher(path.getFileName().toString());
         if (!name.matches()) {
             return Optional.empty();
         }
@@ -68,9 +68,9 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
             if (end > bytes.length) {
                 return false;
             }
-            var sum = new CRC32C();
-            sum.update(bytes, start, checksumOffset() - start);
-            return (int) sum.getValue() == ByteBuffer.wrap(bytes).getInt(checksumOffset());
+            var crc = new CRC32C();
+            crc.update(bytes, start, checksumOffset() - start);
+            return (int) crc.getValue() == ByteBuffer.wrap(bytes).getInt(checksumOffset());
         }
     }
 

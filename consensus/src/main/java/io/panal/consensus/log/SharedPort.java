@@ -30,8 +30,8 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 /// one, and this class checks the log's callers.
 record SharedPort(Identity identity, PortServices services, RaftCallHooks callers)
         implements GrpcServices.Customizer, ServerInterceptor {
-    private static final String MEMBERS_ONLY = "ratis.grpc.RaftServerProtocolService";
-    private static final String ENTRIES = "appendEntries";
+    private static final String RAFT_PEER_SERVICE = "ratis.grpc.RaftServerProtocolService";
+    private static final String APPEND_ENTRIES_METHOD = "appendEntries";
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
     /// Receives other managers' calls to the log. Called on Ratis's threads; only [#onPreVoteRequested] may block.
@@ -79,14 +79,14 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
             return next.startCall(call, headers);
         }
         Optional<String> manager = callingManagerId(call);
-        if (!service.equals(MEMBERS_ONLY) || manager.isEmpty()) {
+        if (!service.equals(RAFT_PEER_SERVICE) || manager.isEmpty()) {
             return rejectCall(call, "for the swarm's managers only");
         }
         if (!callers.admits(manager.get())) {
             return rejectCall(call, notMemberMessage(manager.get()));
         }
         String method = String.valueOf(call.getMethodDescriptor().getBareMethodName());
-        boolean isEntries = method.equals(ENTRIES);
+        boolean isEntries = method.equals(APPEND_ENTRIES_METHOD);
         if (isEntries) {
             callers.onStreamStarted(manager.get());
         }

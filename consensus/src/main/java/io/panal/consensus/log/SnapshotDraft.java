@@ -69,8 +69,8 @@ final class SnapshotDraft implements AutoCloseable {
     }
 
     /// Whether the draft is complete, newer than the entry at `index`, and encrypted with the present keys.
-    boolean isUsable(long index, DataKeys present) {
-        return digest.isPresent() && file.isOpen() && last.getIndex() > index && keys.equals(present);
+    boolean isUsable(long index, DataKeys currentKeys) {
+        return digest.isPresent() && file.isOpen() && last.getIndex() > index && keys.equals(currentKeys);
     }
 
     /// Gives the written file its final name, durably: the entries that it replaces are deleted next.

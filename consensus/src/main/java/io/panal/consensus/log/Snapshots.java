@@ -16,7 +16,7 @@ import org.apache.ratis.server.RaftServer;
 /// but the cluster's may change at any time.
 final class Snapshots {
     private static final System.Logger LOG = System.getLogger(Snapshots.class.getName());
-    private static final long LIMIT_MILLIS = 60_000;
+    private static final long SNAPSHOT_TIMEOUT_MILLIS = 60_000;
 
     private final RaftServer server;
     private final RaftPeerId self;
@@ -24,8 +24,8 @@ final class Snapshots {
     private final RatisStateMachine state;
     private final ClientId client = ClientId.randomId();
     /// Allows one snapshot at a time.
-    private final Semaphore turn = new Semaphore(1);
-    private volatile boolean only;
+    private final Semaphore snapshotPermit = new Semaphore(1);
+    private volatile boolean isFullPurgePending;
 
     Snapshots(RaftServer server, RaftPeerId self, RaftGroupId group, RatisStateMachine state) {
         this.state = state;
@@ -36,32 +36,32 @@ final class Snapshots {
 
     /// Whether to delete all older snapshots and all entries that the newest one contains.
     boolean isFullPurgePending() {
-        return only;
+        return isFullPurgePending;
     }
 
     /// Takes one snapshot that replaces everything written before.
     void takeAndPurgeAll() {
-        only = true;
+        isFullPurgePending = true;
         Thread _ = Thread.ofVirtual().name("snapshot-only").start(() -> {
             // A snapshot that is being written may contain an earlier state.
-            turn.acquireUninterruptibly();
+            snapshotPermit.acquireUninterruptibly();
             try {
                 snapshotAndPurge(0);
-                only = false;
+                isFullPurgePending = false;
             } catch (IOException | RuntimeException failed) {
                 LOG.log(
                         WARNING,
                         () -> "could not purge the log; trying again at the next snapshot reason="
                                 + failed.getMessage());
             } finally {
-                turn.release();
+                snapshotPermit.release();
             }
         });
     }
 
     /// Takes a snapshot on another thread, unless one is being taken.
     void take(Retention retention) {
-        if (!turn.tryAcquire()) {
+        if (!snapshotPermit.tryAcquire()) {
             return;
         }
         try {
@@ -69,7 +69,7 @@ final class Snapshots {
             // Seconds of computing would occupy one of the few threads that carry all virtual ones.
             Thread _ = Thread.ofPlatform().name("snapshot").daemon().start(() -> writeAndPublish(draft, retention));
         } catch (IOException failed) {
-            turn.release();
+            snapshotPermit.release();
             LOG.log(WARNING, () -> "could not begin a snapshot reason=" + failed);
         }
     }
@@ -78,7 +78,7 @@ final class Snapshots {
     ///
     /// @param damage names the file, for the daemon's log
     void replaceDamaged(String damage) {
-        if (!turn.tryAcquire()) {
+        if (!snapshotPermit.tryAcquire()) {
             return;
         }
         LOG.log(
@@ -93,32 +93,32 @@ final class Snapshots {
             } catch (IOException | RuntimeException failed) {
                 LOG.log(WARNING, () -> "could not take a snapshot reason=" + failed);
             } finally {
-                turn.release();
+                snapshotPermit.release();
             }
         });
     }
 
     private void writeAndPublish(SnapshotDraft draft, Retention retention) {
         try (draft) {
-            boolean purgesAll = only;
+            boolean purgesAll = isFullPurgePending;
             draft.write();
             snapshotAndPurge(purgesAll ? 0 : retention.entriesForSlowFollowers());
             if (purgesAll) {
-                only = false;
+                isFullPurgePending = false;
             }
         } catch (IOException | RuntimeException failed) {
             LOG.log(WARNING, () -> "could not take a snapshot reason=" + failed);
         } finally {
-            turn.release();
+            snapshotPermit.release();
         }
     }
 
-    private void snapshotAndPurge(long kept) throws IOException {
+    private void snapshotAndPurge(long entriesToKeep) throws IOException {
         RaftClientReply reply = server.snapshotManagement(
-                SnapshotManagementRequest.newCreate(client, self, group, CallId.getAndIncrement(), LIMIT_MILLIS, 1));
+                SnapshotManagementRequest.newCreate(client, self, group, CallId.getAndIncrement(), SNAPSHOT_TIMEOUT_MILLIS, 1));
         if (!reply.isSuccess()) {
             throw new IOException(String.valueOf(reply.getException()));
         }
-        var _ = server.getDivision(group).getRaftLog().purge(reply.getLogIndex() - kept);
+        var _ = server.getDivision(group).getRaftLog().purge(reply.getLogIndex() - entriesToKeep);
     }
 }

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Timeout;
 /// An actor that has not started yet stands for one that is behind.
 @Timeout(120)
 class ActorLoopTest {
-    private static final int FITTING = ActorLoop.OFFERED_BYTES_MAX / ActorLoop.EVENT_BYTES;
-    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final int MAILBOX_CAPACITY = ActorLoop.OFFERED_BYTES_MAX / ActorLoop.EVENT_BYTES_MIN;
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
 
     private final BlockingQueue<Integer> handled = new LinkedBlockingQueue<>();
-    private final List<String> broken = new CopyOnWriteArrayList<>();
+    private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
 
     /// Each event is its own effect.
     private record Echo() implements Actor<Integer, Integer> {
@@ -38,27 +38,27 @@ class ActorLoopTest {
     }
 
     private ActorLoop<Integer, Integer> loop(Consumer<Integer> performer) {
-        return new ActorLoop<>("echo", new Echo(), () -> -1, performer, broken::add);
+        return new ActorLoop<>("echo", new Echo(), () -> -1, performer, fatalErrors::add);
     }
 
     @Test
     void aFullMailboxBlocksTheSenderWithoutLosingOrReorderingEvents() throws Exception {
         try (var loop = loop(handled::add)) {
-            for (int event = 0; event < FITTING; event++) {
+            for (int event = 0; event < MAILBOX_CAPACITY; event++) {
                 assertThat(loop.offer(event, 0, Duration.ZERO)).isTrue();
             }
             assertThat(loop.offer(-2, 0, Duration.ZERO)).isFalse();
-            loop.post(FITTING);
-            var larger = new FutureTask<>(() -> loop.offer(FITTING + 1, Integer.MAX_VALUE, LONG));
+            loop.post(MAILBOX_CAPACITY);
+            var larger = new FutureTask<>(() -> loop.offer(MAILBOX_CAPACITY + 1, Integer.MAX_VALUE, LONG_TIMEOUT));
             Thread.startVirtualThread(larger);
 
             loop.start();
 
             assertThat(larger.get()).isTrue();
-            for (int event = 0; event <= FITTING + 1; event++) {
+            for (int event = 0; event <= MAILBOX_CAPACITY + 1; event++) {
                 assertThat(handled.take()).isEqualTo(event);
             }
-            assertThat(broken).isEmpty();
+            assertThat(fatalErrors).isEmpty();
         }
     }
 
@@ -75,17 +75,17 @@ class ActorLoopTest {
         try (var one = loop(passing);
                 var other = loop(passing)) {
             loops.addAll(List.of(one, other));
-            for (int event = 0; event < FITTING; event++) {
+            for (int event = 0; event < MAILBOX_CAPACITY; event++) {
                 assertThat(one.offer(0, 0, Duration.ZERO) && other.offer(0, 0, Duration.ZERO))
                         .isTrue();
             }
 
             loops.forEach(ActorLoop::start);
 
-            for (int event = 0; event < 4 * FITTING; event++) {
+            for (int event = 0; event < 4 * MAILBOX_CAPACITY; event++) {
                 assertThat(handled.take()).isEqualTo(1);
             }
-            assertThat(broken).isEmpty();
+            assertThat(fatalErrors).isEmpty();
         }
     }
 
@@ -95,12 +95,12 @@ class ActorLoopTest {
             for (int event = 0; event < ActorLoop.EVENTS_MAX; event++) {
                 loop.post(event);
             }
-            assertThat(broken).isEmpty();
+            assertThat(fatalErrors).isEmpty();
 
             loop.post(-2);
             loop.post(-3);
 
-            assertThat(broken).containsExactly("echo: 200000 events wait for this actor, which does not keep up");
+            assertThat(fatalErrors).containsExactly("echo: 200000 events wait for this actor, which does not keep up");
         }
     }
 }

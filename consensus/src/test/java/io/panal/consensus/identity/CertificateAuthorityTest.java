@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class CertificateAuthorityTest {
     private final Instant now = Instant.now();
-    private final CertificateAuthority authority = CertificateAuthority.create(now);
+    private final CertificateAuthority ca = CertificateAuthority.create(now);
 
     private Credentials credentials(CertificateAuthority signer, String node, NodeRole role, String cluster) throws IOException {
         KeyPair key = SigningRequest.newKey();
@@ -45,7 +45,7 @@ class CertificateAuthorityTest {
 
     @Test
     void aCertificateNamesNodeRoleAndCluster() throws IOException {
-        Credentials credentials = credentials(authority, "node1", NodeRole.WORKER, "cluster1");
+        Credentials credentials = credentials(ca, "node1", NodeRole.WORKER, "cluster1");
         assertThat(credentials.name()).isEqualTo(new NodeName("node1", NodeRole.WORKER, "cluster1"));
         assertThat(Duration.between(now, credentials.certificate().getNotAfter().toInstant()))
                 .isBetween(Duration.ofDays(89), Duration.ofDays(90));
@@ -53,9 +53,9 @@ class CertificateAuthorityTest {
 
     @Test
     void aCaCanBeRestoredFromPem() throws Exception {
-        CertificateAuthority again = CertificateAuthority.read(authority.certificateText(), authority.keyText());
+        CertificateAuthority again = CertificateAuthority.read(ca.certificateText(), ca.keyText());
         Credentials credentials =
-                credentials(again, "n", NodeRole.MANAGER, "c").withRoots(List.of(authority.certificate()));
+                credentials(again, "n", NodeRole.MANAGER, "c").withRoots(List.of(ca.certificate()));
         var chain = credentials.chain().toArray(X509Certificate[]::new);
         new Identity(credentials).trustManagersOnly().checkServerTrusted(chain, "UNKNOWN");
     }
@@ -118,9 +118,9 @@ class CertificateAuthorityTest {
 
     @Test
     void onlyStatementsOfATrustedRootAreAccepted() throws IOException {
-        Credentials node = credentials(authority, "n", NodeRole.MANAGER, "c");
-        assertThat(node.isSignedByRoot("it is so", authority.sign("it is so"))).isTrue();
-        assertThat(node.isSignedByRoot("it is not so", authority.sign("it is so")))
+        Credentials node = credentials(ca, "n", NodeRole.MANAGER, "c");
+        assertThat(node.isSignedByRoot("it is so", ca.sign("it is so"))).isTrue();
+        assertThat(node.isSignedByRoot("it is not so", ca.sign("it is so")))
                 .isFalse();
         assertThat(node.isSignedByRoot("it is so", CertificateAuthority.create(now).sign("it is so")))
                 .isFalse();
@@ -129,12 +129,12 @@ class CertificateAuthorityTest {
 
     @Test
     void workersAreNotManagersAndNodesOfOtherSwarmsAreRejected() throws Exception {
-        var identity = new Identity(credentials(authority, "me", NodeRole.MANAGER, "c"));
-        var worker = credentials(authority, "w", NodeRole.WORKER, "c").chain().toArray(X509Certificate[]::new);
+        var identity = new Identity(credentials(ca, "me", NodeRole.MANAGER, "c"));
+        var worker = credentials(ca, "w", NodeRole.WORKER, "c").chain().toArray(X509Certificate[]::new);
         var foreign = credentials(CertificateAuthority.create(now), "f", NodeRole.MANAGER, "c")
                 .chain()
                 .toArray(X509Certificate[]::new);
-        var other = credentials(authority, "o", NodeRole.MANAGER, "d").chain().toArray(X509Certificate[]::new);
+        var other = credentials(ca, "o", NodeRole.MANAGER, "d").chain().toArray(X509Certificate[]::new);
 
         identity.trustAnyNode().checkClientTrusted(worker, "UNKNOWN");
         assertThatThrownBy(() -> identity.trustManagersOnly().checkServerTrusted(worker, "UNKNOWN"))
@@ -149,13 +149,13 @@ class CertificateAuthorityTest {
     @Test
     void bothCasAreTrustedDuringARotation() throws Exception {
         CertificateAuthority next = CertificateAuthority.create(now);
-        Credentials old = credentials(authority, "a", NodeRole.MANAGER, "c");
+        Credentials old = credentials(ca, "a", NodeRole.MANAGER, "c");
         var identity = new Identity(old);
         var renewed = credentials(next, "b", NodeRole.MANAGER, "c").chain().toArray(X509Certificate[]::new);
         assertThatThrownBy(() -> identity.trustAnyNode().checkClientTrusted(renewed, "UNKNOWN"))
                 .isInstanceOf(CertificateException.class);
 
-        identity.replace(old.withRoots(List.of(authority.certificate(), next.certificate())));
+        identity.replace(old.withRoots(List.of(ca.certificate(), next.certificate())));
 
         identity.trustAnyNode().checkClientTrusted(renewed, "UNKNOWN");
         identity.trustAnyNode().checkClientTrusted(old.chain().toArray(X509Certificate[]::new), "UNKNOWN");
@@ -164,14 +164,14 @@ class CertificateAuthorityTest {
     @Test
     void certificatesOfTheNextRootAreAcceptedWithEitherRoot() throws Exception {
         CertificateAuthority next = CertificateAuthority.create(now);
-        CertificateAuthority signer = next.withIntermediates(List.of(authority.crossSign(next.certificate(), now)));
+        CertificateAuthority signer = next.withIntermediates(List.of(ca.crossSign(next.certificate(), now)));
         KeyPair key = SigningRequest.newKey();
         var name = new NodeName("b", NodeRole.MANAGER, "c");
         var leaf = signer.issue(new SigningRequest(key.getPublic()), name, now, CertificateAuthority.NODE_VALIDITY);
         X509Certificate[] renewed = signer.chain(leaf).toArray(X509Certificate[]::new);
         assertThat(renewed).hasSize(2);
 
-        var present = new Identity(credentials(authority, "a", NodeRole.MANAGER, "c"));
+        var present = new Identity(credentials(ca, "a", NodeRole.MANAGER, "c"));
         present.trustAnyNode().checkClientTrusted(renewed, "UNKNOWN");
         present.trustManagersOnly().checkServerTrusted(renewed, "UNKNOWN");
 
@@ -180,7 +180,7 @@ class CertificateAuthorityTest {
         rotated.trustManagersOnly().checkServerTrusted(renewed, "UNKNOWN");
         assertThatThrownBy(() -> rotated.trustAnyNode()
                         .checkClientTrusted(
-                                credentials(authority, "a", NodeRole.MANAGER, "c")
+                                credentials(ca, "a", NodeRole.MANAGER, "c")
                                         .chain()
                                         .toArray(X509Certificate[]::new),
                                 "UNKNOWN"))
@@ -190,7 +190,7 @@ class CertificateAuthorityTest {
     @Test
     void lockedKeysAreEncryptedOnDiskAndNeedTheUnlockKey(@TempDir Path directory) throws IOException {
         var files = new CertificateFiles(directory);
-        Credentials credentials = credentials(authority, "n", NodeRole.MANAGER, "c");
+        Credentials credentials = credentials(ca, "n", NodeRole.MANAGER, "c");
         files.save(credentials);
         EncryptionKey diskKey = files.diskKey();
         EncryptionKey unlockKey = EncryptionKey.generate();
@@ -208,9 +208,9 @@ class CertificateAuthorityTest {
         assertThatThrownBy(restarted::load).isInstanceOf(IOException.class);
         assertThat(restarted.unlock(EncryptionKey.generate())).isFalse();
         assertThat(restarted.isLocked()).isTrue();
-        String shown = unlockKey.unlockKey();
-        assertThat(shown).matches("SWMKEY-1-[A-Za-z0-9+/]{43}");
-        assertThat(restarted.unlock(EncryptionKey.ofUnlockKey(shown).orElseThrow()))
+        String unlockKeyText = unlockKey.unlockKey();
+        assertThat(unlockKeyText).matches("SWMKEY-1-[A-Za-z0-9+/]{43}");
+        assertThat(restarted.unlock(EncryptionKey.ofUnlockKey(unlockKeyText).orElseThrow()))
                 .isTrue();
         assertThat(restarted.load()).contains(credentials);
         assertThat(restarted.diskKey()).isEqualTo(diskKey);
@@ -228,7 +228,7 @@ class CertificateAuthorityTest {
 
     @Test
     void aNodeRenewsBetweenHalfAndFourFifthsOfItsCertificatesLife() throws IOException {
-        Credentials credentials = credentials(authority, "n", NodeRole.WORKER, "c");
+        Credentials credentials = credentials(ca, "n", NodeRole.WORKER, "c");
         assertThat(credentials.renewAt(0)).isBetween(now.plus(Duration.ofDays(44)), now.plus(Duration.ofDays(46)));
         assertThat(credentials.renewAt(1)).isBetween(now.plus(Duration.ofDays(71)), now.plus(Duration.ofDays(73)));
     }
@@ -237,7 +237,7 @@ class CertificateAuthorityTest {
     void credentialsAreSavedWithOwnerOnlyPermissions(@TempDir Path directory) throws IOException {
         var files = new CertificateFiles(directory.resolve("swarm/certificates"));
         assertThat(files.load()).isEmpty();
-        Credentials credentials = credentials(authority, "n", NodeRole.WORKER, "c");
+        Credentials credentials = credentials(ca, "n", NodeRole.WORKER, "c");
 
         files.save(credentials);
 
@@ -253,8 +253,8 @@ class CertificateAuthorityTest {
 
     @Test
     void aCertificateForAnotherKeyIsRefused() throws IOException {
-        Credentials one = credentials(authority, "n", NodeRole.WORKER, "c");
-        Credentials two = credentials(authority, "n", NodeRole.WORKER, "c");
+        Credentials one = credentials(ca, "n", NodeRole.WORKER, "c");
+        Credentials two = credentials(ca, "n", NodeRole.WORKER, "c");
         assertThatThrownBy(() -> Credentials.of(one.key(), two.chainText(), two.rootsText()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("another key");

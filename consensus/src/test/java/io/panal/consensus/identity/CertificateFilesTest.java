@@ -26,14 +26,14 @@ class CertificateFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"swarm-node.key", "swarm-root-ca.crt"})
     void fourCorruptBytesAreDetectedOrHarmless(String name) throws IOException {
-        CertificateAuthority authority = CertificateAuthority.create(Instant.now());
+        CertificateAuthority ca = CertificateAuthority.create(Instant.now());
         KeyPair key = SigningRequest.newKey();
-        var certificate = authority.issue(
+        var certificate = ca.issue(
                 new SigningRequest(key.getPublic()),
                 new NodeName("node", NodeRole.WORKER, "cluster"),
                 Instant.now(),
                 CertificateAuthority.NODE_VALIDITY);
-        var saved = new Credentials(key.getPrivate(), List.of(certificate), List.of(authority.certificate()));
+        var saved = new Credentials(key.getPrivate(), List.of(certificate), List.of(ca.certificate()));
         new CertificateFiles(directory).save(saved);
         Path file = directory.resolve(name);
         String intact = Files.readString(file);

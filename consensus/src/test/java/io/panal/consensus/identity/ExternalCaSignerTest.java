@@ -59,17 +59,17 @@ class ExternalCaSignerTest {
     }
 
     private void respond(HttpExchange call) throws IOException {
-        String lie = call.getRequestURI().getPath().substring(1);
+        String fault = call.getRequestURI().getPath().substring(1);
         call.getRequestBody().readAllBytes();
         call.sendResponseHeaders(200, 0);
-        if (lie.equals("stalls")) {
+        if (fault.equals("stalls")) {
             call.getResponseBody().flush();
             return;
         }
         try (call) {
             call.getResponseBody()
                     .write(
-                            switch (lie) {
+                            switch (fault) {
                                 case "large" -> new byte[65 << 10];
                                 case "text" -> new byte[] {'<'};
                                 case "empty" -> Codec.JSON.write(Map.of("success", true));
@@ -78,14 +78,14 @@ class ExternalCaSignerTest {
                                             "success",
                                             true,
                                             "result",
-                                            Map.of("certificate", Pem.text(List.of(issueWithFault(lie))))));
+                                            Map.of("certificate", Pem.text(List.of(issueWithFault(fault))))));
                             });
         }
     }
 
-    private X509Certificate issueWithFault(String lie) {
+    private X509Certificate issueWithFault(String fault) {
         var request = new SigningRequest(key.getPublic());
-        return switch (lie) {
+        return switch (fault) {
             case "key" -> root.issue(new SigningRequest(SigningRequest.newKey().getPublic()), NODE, now, DAY);
             case "root" -> CertificateAuthority.create(now).issue(request, NODE, now, DAY);
             case "role" -> root.issue(request, new NodeName("node", NodeRole.MANAGER, "swarm"), now, DAY);
@@ -95,8 +95,8 @@ class ExternalCaSignerTest {
         };
     }
 
-    private String url(String host, String lie) {
-        return "https://%s:%d/%s".formatted(host, server.getAddress().getPort(), lie);
+    private String url(String host, String fault) {
+        return "https://%s:%d/%s".formatted(host, server.getAddress().getPort(), fault);
     }
 
     private List<X509Certificate> issue(List<String> urls) throws IOException {
@@ -116,8 +116,8 @@ class ExternalCaSignerTest {
             localhost | empty   | contains no certificate
             127.0.0.1 | honest  | its TLS certificate must name its host
             """)
-    void anInvalidResponseIsRejectedWithAReason(String host, String lie, String reason) {
-        assertThatThrownBy(() -> issue(List.of(url(host, lie)))).hasMessageContainingAll(url(host, lie), reason);
+    void anInvalidResponseIsRejectedWithAReason(String host, String fault, String reason) {
+        assertThatThrownBy(() -> issue(List.of(url(host, fault)))).hasMessageContainingAll(url(host, fault), reason);
     }
 
     @Test

@@ -9,21 +9,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JoinTokenTest {
-    private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
+    private final CertificateAuthority ca = CertificateAuthority.create(Instant.now());
 
     @Test
     void aTokenHasSwarmkitsFormatAndPinsItsCa() {
-        JoinToken token = JoinToken.create(authority.certificate(), new SecureRandom());
+        JoinToken token = JoinToken.create(ca.certificate(), new SecureRandom());
         assertThat(token.toString()).matches("SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}");
         assertThat(JoinToken.parse(" " + token + "\n")).contains(token);
-        assertThat(token.pins(authority.certificate())).isTrue();
+        assertThat(token.pins(ca.certificate())).isTrue();
         assertThat(token.pins(CertificateAuthority.create(Instant.now()).certificate())).isFalse();
     }
 
     @Test
     void tokensDifferByTheirSecret() {
-        JoinToken one = JoinToken.create(authority.certificate(), new SecureRandom());
-        JoinToken two = JoinToken.create(authority.certificate(), new SecureRandom());
+        JoinToken one = JoinToken.create(ca.certificate(), new SecureRandom());
+        JoinToken two = JoinToken.create(ca.certificate(), new SecureRandom());
         assertThat(one.digest()).isEqualTo(two.digest());
         assertThat(one.sameAs(two)).isFalse();
         assertThat(one.sameAs(JoinToken.parse(one.toString()).orElseThrow())).isTrue();

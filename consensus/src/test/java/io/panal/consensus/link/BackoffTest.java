@@ -7,24 +7,24 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BackoffTest {
-    private final Backoff timeout = new Backoff();
+    private final Backoff backoff = new Backoff();
 
     @Test
     void delaysGrowWhileAttemptsFail() {
         assertThat(IntStream.range(0, 7)
-                        .mapToObj(_ -> timeout.nextDelay(Duration.ZERO).toMillis()))
+                        .mapToObj(_ -> backoff.nextDelay(Duration.ZERO).toMillis()))
                 .containsExactly(200L, 400L, 800L, 1600L, 3000L, 3000L, 3000L);
     }
 
     @Test
     void aSessionThatEndsAtOnceCountsAsAFailure() {
-        Duration _ = timeout.nextDelay(Duration.ZERO);
-        assertThat(timeout.nextDelay(Duration.ofMillis(20))).hasMillis(400);
+        Duration _ = backoff.nextDelay(Duration.ZERO);
+        assertThat(backoff.nextDelay(Duration.ofMillis(20))).hasMillis(400);
     }
 
     @Test
     void theDelayIsResetAfterALongSession() {
-        Duration _ = timeout.nextDelay(Duration.ZERO);
-        assertThat(timeout.nextDelay(Duration.ofMinutes(1))).hasMillis(100);
+        Duration _ = backoff.nextDelay(Duration.ZERO);
+        assertThat(backoff.nextDelay(Duration.ofMinutes(1))).hasMillis(100);
     }
 }

@@ -61,31 +61,31 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LinkTest {
     private static final String CLUSTER = "linkcluster";
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     private Path directory;
 
-    private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
-    private final JoinToken workerToken = JoinToken.create(authority.certificate(), new SecureRandom());
-    private final AtomicInteger admitted = new AtomicInteger();
+    private final CertificateAuthority ca = CertificateAuthority.create(Instant.now());
+    private final JoinToken workerToken = JoinToken.create(ca.certificate(), new SecureRandom());
+    private final AtomicInteger admittedCount = new AtomicInteger();
     private final List<ManagerFixture> managers = new ArrayList<>();
     /// The swarm's state, the same on every manager.
-    private final Map<String, NodeRole> nodes = new ConcurrentHashMap<>();
-    private final List<AutoCloseable> open = new CopyOnWriteArrayList<>();
-    private ManagerFixture first;
+    private final Map<String, NodeRole> nodeRoles = new ConcurrentHashMap<>();
+    private final List<AutoCloseable> closeables = new CopyOnWriteArrayList<>();
+    private ManagerFixture firstManager;
 
     @BeforeEach
     void startManager() throws Exception {
-        first = new ManagerFixture("m1");
-        first.consensus = Consensus.bootstrap(first.settings(), first.stateAndListener(), first.port());
-        first.links.serve(first.consensus);
-        await("the first leader", first.consensus::isLeader);
+        firstManager = new ManagerFixture("m1");
+        firstManager.consensus = Consensus.bootstrap(firstManager.settings(), firstManager.stateAndListener(), firstManager.port());
+        firstManager.links.serve(firstManager.consensus);
+        await("the first leader", firstManager.consensus::isLeader);
     }
 
     @AfterEach
     void stop() throws Exception {
-        for (AutoCloseable closing : open) {
+        for (AutoCloseable closing : closeables) {
             closing.close();
         }
         for (ManagerFixture manager : managers) {
@@ -98,20 +98,20 @@ class LinkTest {
 
     /// The identity of a node in the swarm.
     private Identity registerNode(String id, NodeRole role) throws IOException {
-        nodes.put(id, role);
+        nodeRoles.put(id, role);
         return issueIdentity(id, role);
     }
 
     /// The identity of a node that the swarm's state does not contain, or no longer.
     private Identity issueIdentity(String id, NodeRole role) throws IOException {
         KeyPair key = SigningRequest.newKey();
-        var certificate = authority.issue(
+        var certificate = ca.issue(
                 SigningRequest.parse(SigningRequest.createPem(key)).orElseThrow(),
                 new NodeName(id, role, CLUSTER),
                 Instant.now(),
                 CertificateAuthority.NODE_VALIDITY);
         return new Identity(
-                Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), authority.certificateText()));
+                Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), ca.certificateText()));
     }
 
     /// A manager with its services; a follower redirects everything to the leader.
@@ -121,7 +121,7 @@ class LinkTest {
         final EncryptionKey diskKey = EncryptionKey.generate();
         final Generations generations;
         final LinkServer links;
-        final List<String> heard = new CopyOnWriteArrayList<>();
+        final List<String> events = new CopyOnWriteArrayList<>();
         final List<NodeSession> sessions = new CopyOnWriteArrayList<>();
         final List<String> entries = new CopyOnWriteArrayList<>();
         volatile long term;
@@ -133,11 +133,11 @@ class LinkTest {
             identity = registerNode(id, NodeRole.MANAGER);
             generations = new Generations(
                     identity,
-                    () -> Optional.of(authority),
+                    () -> Optional.of(ca),
                     Optional::empty,
-                    generation -> heard.add("outcast by " + generation));
+                    generation -> events.add("outcast by " + generation));
             var calls = new ManagerLinks(identity);
-            open.add(calls);
+            closeables.add(calls);
             links = new LinkServer(this, this, generations, calls);
             portNumber = freePort();
             managers.add(this);
@@ -168,7 +168,7 @@ class LinkTest {
 
         @Override
         public List<X509Certificate> roots() {
-            return List.of(authority.certificate());
+            return List.of(ca.certificate());
         }
 
         @Override
@@ -183,15 +183,15 @@ class LinkTest {
             if (!consensus.isLeader()) {
                 return new Verdict.Redirect(consensus.leaderAddress().orElseThrow());
             }
-            var name = new NodeName("worker" + admitted.incrementAndGet(), NodeRole.WORKER, CLUSTER);
-            nodes.put(name.nodeId(), NodeRole.WORKER);
-            return new Verdict.Admitted(authority, name, Duration.ofDays(1), roots());
+            var name = new NodeName("worker" + admittedCount.incrementAndGet(), NodeRole.WORKER, CLUSTER);
+            nodeRoles.put(name.nodeId(), NodeRole.WORKER);
+            return new Verdict.Admitted(ca, name, Duration.ofDays(1), roots());
         }
 
         @Override
         public Verdict renew(NodeName peer) {
             var name = new NodeName(peer.nodeId(), NodeRole.MANAGER, CLUSTER);
-            return new Verdict.Admitted(authority, name, Duration.ofDays(2), roots());
+            return new Verdict.Admitted(ca, name, Duration.ofDays(2), roots());
         }
 
         @Override
@@ -203,20 +203,20 @@ class LinkTest {
                         .orElse(new SessionDecision.Refused("no leader"));
             }
             sessions.add(session);
-            heard.add("opened " + session.peer().nodeId());
+            events.add("opened " + session.peer().nodeId());
             return new SessionDecision.Accepted();
         }
 
         @Override
         public void onSessionMessage(NodeSession session, byte[] message) {
-            heard.add(text(message));
+            events.add(text(message));
             session.send(bytes("you said " + text(message)));
         }
 
         @Override
         public void onSessionClosed(NodeSession session, String reason) {
             sessions.remove(session);
-            heard.add("closed " + session.peer().nodeId());
+            events.add("closed " + session.peer().nodeId());
         }
 
         @Override
@@ -229,7 +229,7 @@ class LinkTest {
 
         @Override
         public Optional<NodeRole> roleOf(String nodeId) {
-            return Optional.ofNullable(nodes.get(nodeId));
+            return Optional.ofNullable(nodeRoles.get(nodeId));
         }
 
         @Override
@@ -285,21 +285,21 @@ class LinkTest {
     }
 
     private static final class RecordingAgent implements NodeServices {
-        final List<String> heard = new CopyOnWriteArrayList<>();
+        final List<String> events = new CopyOnWriteArrayList<>();
 
         @Override
         public void onConnected(String manager) {
-            heard.add("connected " + manager);
+            events.add("connected " + manager);
         }
 
         @Override
         public void onMessage(byte[] message) {
-            heard.add(text(message));
+            events.add(text(message));
         }
 
         @Override
         public void onDisconnected(String reason) {
-            heard.add("disconnected");
+            events.add("disconnected");
         }
 
         @Override
@@ -319,11 +319,11 @@ class LinkTest {
                 while (stream.receive().isPresent()) {
                     count++;
                 }
-                heard.add("input whole");
+                events.add("input whole");
                 stream.send(bytes("read " + count));
                 stream.end();
             } catch (IOException e) {
-                heard.add("stream broke");
+                events.add("stream broke");
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
@@ -345,7 +345,7 @@ class LinkTest {
     }
 
     private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        Instant deadline = Instant.now().plus(LIMIT);
+        Instant deadline = Instant.now().plus(TIMEOUT);
         while (!condition.getAsBoolean()) {
             if (Instant.now().isAfter(deadline)) {
                 throw new AssertionError("still waiting for " + what);
@@ -355,7 +355,7 @@ class LinkTest {
     }
 
     private Identity joinWorker() throws InterruptedException {
-        return switch (CertificateRequests.join(first.address(), SigningRequest.newKey(), workerToken, "", LIMIT)) {
+        return switch (CertificateRequests.join(firstManager.address(), SigningRequest.newKey(), workerToken, "", TIMEOUT)) {
             case CertificateRequests.CertificateResult.Admitted(Credentials credentials) -> new Identity(credentials);
             case CertificateRequests.CertificateResult.Refused(String reason) -> throw new AssertionError(reason);
             case CertificateRequests.CertificateResult other -> throw new AssertionError(other);
@@ -364,7 +364,7 @@ class LinkTest {
 
     /// Repeats requests that were not processed, as a caller must.
     private static Optional<byte[]> forwardWithRetry(ManagerLinks calls, String leader) throws Exception {
-        Instant deadline = Instant.now().plus(LIMIT);
+        Instant deadline = Instant.now().plus(TIMEOUT);
         Optional<byte[]> response = Optional.empty();
         while (response.isEmpty() && Instant.now().isBefore(deadline)) {
             response = calls.forward(leader, bytes("q"), Duration.ofSeconds(9));
@@ -376,10 +376,10 @@ class LinkTest {
         return connect(identity, addresses, UnaryOperator.identity());
     }
 
-    private RecordingAgent connect(Identity identity, List<String> addresses, UnaryOperator<String> way) {
+    private RecordingAgent connect(Identity identity, List<String> addresses, UnaryOperator<String> addressMapper) {
         var agent = new RecordingAgent();
-        var link = new NodeLink(identity, () -> addresses, way, agent);
-        open.add(link);
+        var link = new NodeLink(identity, () -> addresses, addressMapper, agent);
+        closeables.add(link);
         link.start();
         links.add(link);
         return agent;
@@ -391,28 +391,28 @@ class LinkTest {
         return joinManager(id, () -> {});
     }
 
-    /// @param meanwhile runs after the introduction and before the request to be added
-    private ManagerFixture joinManager(String id, Runnable meanwhile) throws Exception {
+    /// @param beforeJoin runs after the introduction and before the request to be added
+    private ManagerFixture joinManager(String id, Runnable beforeJoin) throws Exception {
         var manager = new ManagerFixture(id);
         var calls = new ManagerLinks(manager.identity);
-        open.add(calls);
-        JoiningInformation introduction = calls.fetchJoiningInformation(first.address(), LIMIT);
+        closeables.add(calls);
+        JoiningInformation introduction = calls.fetchJoiningInformation(firstManager.address(), TIMEOUT);
         manager.consensus = Consensus.join(manager.settings(), introduction, manager.stateAndListener(), manager.port());
         manager.links.serve(manager.consensus);
-        meanwhile.run();
-        calls.join(first.address(), manager.consensus, Duration.ofSeconds(30));
+        beforeJoin.run();
+        calls.join(firstManager.address(), manager.consensus, Duration.ofSeconds(30));
         return manager;
     }
 
     @Test
     void aJoiningDockerdIsRejectedWithAnExplanation() {
-        ManagedChannel channel = LinkClient.channel(first.address(), PinnedTrust.trustAnyServer());
-        open.add(channel::shutdownNow);
-        var asked = LinkClient.method(LinkProtocol.ROOTS, MethodDescriptor.MethodType.UNARY).toBuilder()
+        ManagedChannel channel = LinkClient.channel(firstManager.address(), PinnedTrust.trustAnyServer());
+        closeables.add(channel::shutdownNow);
+        var swarmkitMethod = LinkClient.method(LinkProtocol.ROOTS, MethodDescriptor.MethodType.UNARY).toBuilder()
                 .setFullMethodName("docker.swarmkit.v1.CA/GetRootCACertificate")
                 .build();
 
-        assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(channel, asked, CallOptions.DEFAULT, new byte[0]))
+        assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(channel, swarmkitMethod, CallOptions.DEFAULT, new byte[0]))
                 .hasMessageContaining("this is a swarm of Panal, which Docker's daemon cannot join");
     }
 
@@ -420,41 +420,41 @@ class LinkTest {
     void onlyAValidJoinTokenObtainsACertificate() throws Exception {
         assertThat(joinWorker().name()).isEqualTo(new NodeName("worker1", NodeRole.WORKER, CLUSTER));
 
-        var otherSecret = JoinToken.create(authority.certificate(), new SecureRandom());
-        assertThat(CertificateRequests.join(first.address(), SigningRequest.newKey(), otherSecret, "", LIMIT))
+        var otherSecret = JoinToken.create(ca.certificate(), new SecureRandom());
+        assertThat(CertificateRequests.join(firstManager.address(), SigningRequest.newKey(), otherSecret, "", TIMEOUT))
                 .isEqualTo(
                         new CertificateRequests.CertificateResult.Refused("A valid join token is necessary to join this cluster"));
 
         var otherSwarm = JoinToken.create(CertificateAuthority.create(Instant.now()).certificate(), new SecureRandom());
-        assertThat(CertificateRequests.join(first.address(), SigningRequest.newKey(), otherSwarm, "", LIMIT))
+        assertThat(CertificateRequests.join(firstManager.address(), SigningRequest.newKey(), otherSwarm, "", TIMEOUT))
                 .isEqualTo(new CertificateRequests.CertificateResult.OtherSwarm());
 
         assertThat(CertificateRequests.join(
                         "127.0.0.1:" + freePort(), SigningRequest.newKey(), workerToken, "", Duration.ofMillis(500)))
                 .isInstanceOfSatisfying(
                         CertificateRequests.CertificateResult.TimedOut.class,
-                        unanswered -> assertThat(unanswered.isPortClosed()).isTrue());
+                        noResponse -> assertThat(noResponse.isPortClosed()).isTrue());
     }
 
     @Test
     @RequiresRoot
     void anIdleNodesKernelStillRespondsOverTcp() throws Exception {
-        RecordingAgent agent = connect(joinWorker(), List.of(first.address()));
-        await("the session", () -> agent.heard.contains("connected " + first.address()));
-        List<Duration> heard = new ArrayList<>(List.of(Duration.ZERO));
+        RecordingAgent agent = connect(joinWorker(), List.of(firstManager.address()));
+        await("the session", () -> agent.events.contains("connected " + firstManager.address()));
+        List<Duration> silences = new ArrayList<>(List.of(Duration.ZERO));
 
         try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
-            assertThat(first.links.connections().peers(sockets))
+            assertThat(firstManager.links.connections().peers(sockets))
                     .extracting(NodeConnections.Peer::nodeId)
                     .contains("worker1");
             await("an answer after a second", () -> {
-                heard.add(longestPeerSilence(first, sockets));
-                return heard.get(heard.size() - 2).toMillis() > 700
-                        && heard.getLast().toMillis() < 300;
+                silences.add(longestPeerSilence(firstManager, sockets));
+                return silences.get(silences.size() - 2).toMillis() > 700
+                        && silences.getLast().toMillis() < 300;
             });
         }
 
-        assertThat(heard).allMatch(each -> each.toMillis() < 2_500);
+        assertThat(silences).allMatch(silence -> silence.toMillis() < 2_500);
     }
 
     private static Duration longestPeerSilence(ManagerFixture manager, TcpSockets sockets) {
@@ -471,7 +471,7 @@ class LinkTest {
     @Test
     void aRenewedCertificateMayHaveAnotherRole() throws Exception {
         Identity worker = joinWorker();
-        CertificateRequests.CertificateResult renewed = CertificateRequests.renew(first.address(), worker, LIMIT);
+        CertificateRequests.CertificateResult renewed = CertificateRequests.renew(firstManager.address(), worker, TIMEOUT);
         assertThat(renewed)
                 .isInstanceOfSatisfying(
                         CertificateRequests.CertificateResult.Admitted.class,
@@ -484,20 +484,20 @@ class LinkTest {
     void aNodeDialsTheMappedAddressOfAManager() throws Exception {
         String advertised = "203.0.113.9:2377";
         RecordingAgent agent = connect(
-                joinWorker(), List.of(advertised), address -> address.equals(advertised) ? first.address() : address);
+                joinWorker(), List.of(advertised), address -> address.equals(advertised) ? firstManager.address() : address);
 
-        await("the session", () -> agent.heard.contains("connected " + advertised));
+        await("the session", () -> agent.events.contains("connected " + advertised));
     }
 
     @Test
     void aNodeReconnectsToTheSameManagerFirst() throws Exception {
-        List<String> known = new CopyOnWriteArrayList<>(List.of(first.address()));
+        List<String> known = new CopyOnWriteArrayList<>(List.of(firstManager.address()));
         List<String> dialled = new CopyOnWriteArrayList<>();
         RecordingAgent agent = connect(joinWorker(), known, address -> {
             dialled.add(address);
             return address;
         });
-        await("the session", () -> agent.heard.contains("connected " + first.address()));
+        await("the session", () -> agent.events.contains("connected " + firstManager.address()));
         for (int port = 1; port <= 20; port++) {
             known.add("127.0.0.1:" + port);
         }
@@ -505,36 +505,36 @@ class LinkTest {
         links.getFirst().reconnect("test");
 
         await("another attempt", () -> dialled.size() >= 2);
-        assertThat(dialled.get(1)).isEqualTo(first.address());
+        assertThat(dialled.get(1)).isEqualTo(firstManager.address());
     }
 
     @Test
     void aSessionCarriesMessagesInBothDirectionsAndIsReopened() throws Exception {
         Identity worker = joinWorker();
-        RecordingAgent agent = connect(worker, List.of(first.address()));
-        await("the session", () -> first.heard.contains("opened worker1"));
-        await("the news", () -> agent.heard.contains("connected " + first.address()));
+        RecordingAgent agent = connect(worker, List.of(firstManager.address()));
+        await("the session", () -> firstManager.events.contains("opened worker1"));
+        await("the news", () -> agent.events.contains("connected " + firstManager.address()));
 
         links.getFirst().send(bytes("hello"));
-        await("the echo", () -> agent.heard.contains("you said hello"));
+        await("the echo", () -> agent.events.contains("you said hello"));
 
-        first.sessions.getFirst().close("test");
+        firstManager.sessions.getFirst().close("test");
         await(
                 "the second session",
-                () -> first.heard.stream().filter("opened worker1"::equals).count() == 2);
-        worker.replace(((CertificateRequests.CertificateResult.Admitted) CertificateRequests.renew(first.address(), worker, LIMIT))
+                () -> firstManager.events.stream().filter("opened worker1"::equals).count() == 2);
+        worker.replace(((CertificateRequests.CertificateResult.Admitted) CertificateRequests.renew(firstManager.address(), worker, TIMEOUT))
                 .credentials());
         await(
                 "a session with the new certificate",
-                () -> first.sessions.stream().anyMatch(session -> session.peer().role() == NodeRole.MANAGER));
-        assertThat(first.heard).contains("closed worker1");
+                () -> firstManager.sessions.stream().anyMatch(session -> session.peer().role() == NodeRole.MANAGER));
+        assertThat(firstManager.events).contains("closed worker1");
     }
 
     /// gRPC keeps the unread messages of a session that has ended.
     @Test
     void unreadMessagesAreLimitedAcrossAllSessionsOfANode() throws Exception {
-        ManagedChannel channel = LinkClient.channel(first.address(), joinWorker());
-        open.add(channel::shutdownNow);
+        ManagedChannel channel = LinkClient.channel(firstManager.address(), joinWorker());
+        closeables.add(channel::shutdownNow);
         byte[] orders = new byte[4 << 20];
         int taken = 0;
         for (int count = 1; count <= 8; count++) {
@@ -545,7 +545,7 @@ class LinkTest {
         try (ClientStream ninth = LinkClient.openStream(channel, LinkProtocol.SESSION)) {
             assertThatIOException().isThrownBy(ninth::receive).withMessageContaining("8 sessions already");
         }
-        for (NodeSession session : first.sessions) {
+        for (NodeSession session : firstManager.sessions) {
             for (int i = 0; i < 4; i++) {
                 taken += session.send(orders) ? 1 : 0;
             }
@@ -555,9 +555,9 @@ class LinkTest {
 
     @Test
     void aManagerOpensStreamsToANodeOverItsSession() throws Exception {
-        connect(joinWorker(), List.of(first.address()));
-        await("the session", () -> !first.sessions.isEmpty());
-        try (ByteStream stream = first.sessions.getFirst().open("exec", bytes("cat"))) {
+        connect(joinWorker(), List.of(firstManager.address()));
+        await("the session", () -> !firstManager.sessions.isEmpty());
+        try (ByteStream stream = firstManager.sessions.getFirst().open("exec", bytes("cat"))) {
             assertThat(stream.receive().map(LinkTest::text)).contains("exec cat");
             for (int i = 0; i < 5000; i++) {
                 stream.send(new byte[1000]);
@@ -570,9 +570,9 @@ class LinkTest {
 
     @Test
     void allMessagesBeforeTheEndOfAStreamArrive() throws Exception {
-        connect(joinWorker(), List.of(first.address()));
-        await("the session", () -> !first.sessions.isEmpty());
-        try (ByteStream stream = first.sessions.getFirst().open("lines", bytes("500"))) {
+        connect(joinWorker(), List.of(firstManager.address()));
+        await("the session", () -> !firstManager.sessions.isEmpty());
+        try (ByteStream stream = firstManager.sessions.getFirst().open("lines", bytes("500"))) {
             int count = 0;
             while (stream.receive().isPresent()) {
                 count++;
@@ -583,27 +583,27 @@ class LinkTest {
 
     @Test
     void aClosedStreamEndsOnANodeThatOnlyWrites() throws Exception {
-        var agent = connect(joinWorker(), List.of(first.address()));
-        await("the session", () -> !first.sessions.isEmpty());
+        var agent = connect(joinWorker(), List.of(firstManager.address()));
+        await("the session", () -> !firstManager.sessions.isEmpty());
 
-        try (ByteStream stream = first.sessions.getFirst().open("lines", bytes("2000000000"))) {
+        try (ByteStream stream = firstManager.sessions.getFirst().open("lines", bytes("2000000000"))) {
             // The node never reads this, so the stream's end waits behind it.
             stream.send(new byte[16 << 20]);
         }
 
-        await("the node's writer", () -> agent.heard.contains("stream broke"));
+        await("the node's writer", () -> agent.events.contains("stream broke"));
     }
 
     @Test
     void aStreamWhoseSessionEndsIsBrokenForItsSlowReader() throws Exception {
-        var agent = connect(joinWorker(), List.of(first.address()));
-        await("the session", () -> !first.sessions.isEmpty());
-        NodeSession session = first.sessions.getFirst();
+        var agent = connect(joinWorker(), List.of(firstManager.address()));
+        await("the session", () -> !firstManager.sessions.isEmpty());
+        NodeSession session = firstManager.sessions.getFirst();
 
         try (ByteStream stream = session.open("lines", bytes("2000000000"))) {
             assertThat(stream.receive()).isPresent();
             session.close("this manager is no longer the leader");
-            await("the node's writer", () -> agent.heard.contains("stream broke"));
+            await("the node's writer", () -> agent.events.contains("stream broke"));
 
             assertThatThrownBy(() -> drain(stream)).isInstanceOf(IOException.class);
         }
@@ -611,10 +611,10 @@ class LinkTest {
 
     @Test
     void aStreamWhoseWriterFailsIsBroken() throws Exception {
-        connect(joinWorker(), List.of(first.address()));
-        await("the session", () -> !first.sessions.isEmpty());
+        connect(joinWorker(), List.of(firstManager.address()));
+        await("the session", () -> !firstManager.sessions.isEmpty());
 
-        try (ByteStream stream = first.sessions.getFirst().open("lines", bytes("no number"))) {
+        try (ByteStream stream = firstManager.sessions.getFirst().open("lines", bytes("no number"))) {
             stream.end();
 
             assertThatThrownBy(() -> drain(stream)).isInstanceOf(IOException.class);
@@ -623,16 +623,16 @@ class LinkTest {
 
     @Test
     void aStreamThatAManagerClosesWithoutEndingItIsBroken() throws Exception {
-        var agent = connect(joinWorker(), List.of(first.address()));
-        await("the session", () -> !first.sessions.isEmpty());
+        var agent = connect(joinWorker(), List.of(firstManager.address()));
+        await("the session", () -> !firstManager.sessions.isEmpty());
 
-        try (ByteStream stream = first.sessions.getFirst().open("exec", bytes("psql"))) {
+        try (ByteStream stream = firstManager.sessions.getFirst().open("exec", bytes("psql"))) {
             assertThat(stream.receive()).isPresent();
             stream.send(bytes("the first half"));
         }
 
-        await("the node's reader", () -> agent.heard.contains("stream broke") || agent.heard.contains("input whole"));
-        assertThat(agent.heard).doesNotContain("input whole");
+        await("the node's reader", () -> agent.events.contains("stream broke") || agent.events.contains("input whole"));
+        assertThat(agent.events).doesNotContain("input whole");
     }
 
     private static void drain(ByteStream stream) throws IOException, InterruptedException {
@@ -645,33 +645,33 @@ class LinkTest {
     @Test
     void aWorkerCannotCallManagerOnlyMethods() throws Exception {
         var calls = new ManagerLinks(joinWorker());
-        open.add(calls);
-        assertThatThrownBy(() -> forwardWithRetry(calls, first.address()))
+        closeables.add(calls);
+        assertThatThrownBy(() -> forwardWithRetry(calls, firstManager.address()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("managers only");
-        assertThatThrownBy(() -> calls.fetchJoiningInformation(first.address(), Duration.ofMillis(100)))
+        assertThatThrownBy(() -> calls.fetchJoiningInformation(firstManager.address(), Duration.ofMillis(100)))
                 .hasMessageContaining("managers only");
     }
 
     @Test
     void aSecondManagerJoinsAndRedirectsToTheLeader() throws Exception {
         ManagerFixture second = joinManager("m2");
-        assertThat(first.consensus.submit(first.term, bytes("x"))).isInstanceOf(Submission.Committed.class);
+        assertThat(firstManager.consensus.submit(firstManager.term, bytes("x"))).isInstanceOf(Submission.Committed.class);
         await("the entry", () -> second.entries.equals(List.of("x")));
 
         var calls = new ManagerLinks(second.identity);
-        open.add(calls);
+        closeables.add(calls);
         String leader = second.consensus.leaderAddress().orElseThrow();
         assertThat(forwardWithRetry(calls, leader).map(LinkTest::text)).contains("m1 answers q of m2 within 9");
-        var back = new ManagerLinks(first.identity);
-        open.add(back);
-        assertThat(back.forward(second.address(), bytes("q"), LIMIT)).isEmpty();
-        assertThat(forwardWithRetry(back, first.consensus.leaderAddress().orElseThrow()))
+        var back = new ManagerLinks(firstManager.identity);
+        closeables.add(back);
+        assertThat(back.forward(second.address(), bytes("q"), TIMEOUT)).isEmpty();
+        assertThat(forwardWithRetry(back, firstManager.consensus.leaderAddress().orElseThrow()))
                 .isPresent();
 
         RecordingAgent agent = connect(joinWorker(), List.of(second.address()));
-        await("the session at the leader", () -> !agent.heard.isEmpty());
-        assertThat(agent.heard).containsExactly("connected " + first.address());
+        await("the session at the leader", () -> !agent.events.isEmpty());
+        assertThat(agent.events).containsExactly("connected " + firstManager.address());
         assertThat(second.sessions).isEmpty();
     }
 
@@ -680,29 +680,29 @@ class LinkTest {
         ManagerFixture second = joinManager("m2");
         await("the leader", () -> second.consensus.leaderAddress().isPresent());
         ManagedChannel channel = LinkClient.channel(second.address(), PinnedTrust.trustAnyServer());
-        open.add(channel::shutdownNow);
+        closeables.add(channel::shutdownNow);
         byte[] request = LinkProtocol.serialize(out -> {
             LinkProtocol.writeText(out, workerToken.toString());
             LinkProtocol.writeText(out, SigningRequest.createPem(SigningRequest.newKey()));
             LinkProtocol.writeText(out, "");
         });
 
-        assertThat(AdmissionResponse.decode(LinkClient.call(channel, LinkProtocol.ENROLL, request, LIMIT)))
+        assertThat(AdmissionResponse.decode(LinkClient.call(channel, LinkProtocol.ENROLL, request, TIMEOUT)))
                 .isInstanceOf(AdmissionResponse.Granted.class);
     }
 
     @Test
     void aJoiningManagerObtainsADataKeyCreatedDuringItsJoin() throws Exception {
-        assertThat(first.consensus.submit(first.term, bytes("x"))).isInstanceOf(Submission.Committed.class);
-        List<Integer> told = new ArrayList<>();
+        assertThat(firstManager.consensus.submit(firstManager.term, bytes("x"))).isInstanceOf(Submission.Committed.class);
+        List<Integer> keysAtIntroduction = new ArrayList<>();
 
         ManagerFixture second = joinManager("m2", () -> {
-            told.add(first.consensus.newestKey());
-            first.consensus.requestKeyRotation(1);
-            awaitKey(first, 2);
+            keysAtIntroduction.add(firstManager.consensus.newestKey());
+            firstManager.consensus.requestKeyRotation(1);
+            awaitKey(firstManager, 2);
         });
 
-        assertThat(told).containsExactly(1);
+        assertThat(keysAtIntroduction).containsExactly(1);
         assertThat(second.consensus.newestKey()).isEqualTo(2);
         await("the entry", () -> second.entries.equals(List.of("x")));
     }
@@ -720,15 +720,15 @@ class LinkTest {
         ManagerFixture second = joinManager("m2");
         ManagerFixture third = joinManager("m3");
         var calls = new ManagerLinks(second.identity);
-        open.add(calls);
-        assertThat(forwardWithRetry(calls, first.address())).isPresent();
-        first.consensus.close();
-        Instant deadline = Instant.now().plus(LIMIT);
+        closeables.add(calls);
+        assertThat(forwardWithRetry(calls, firstManager.address())).isPresent();
+        firstManager.consensus.close();
+        Instant deadline = Instant.now().plus(TIMEOUT);
         Optional<byte[]> response = Optional.empty();
         while (response.isEmpty() && Instant.now().isBefore(deadline)) {
             Optional<String> leader = second.consensus.leaderAddress();
             if (leader.isPresent()) {
-                response = calls.forward(leader.get(), bytes("q"), LIMIT);
+                response = calls.forward(leader.get(), bytes("q"), TIMEOUT);
             }
             Thread.sleep(5);
         }
@@ -739,15 +739,15 @@ class LinkTest {
     @Test
     void aRestartedManagerIsReachableImmediately() throws Exception {
         var calls = new ManagerLinks(registerNode("m9", NodeRole.MANAGER));
-        open.add(calls);
-        assertThat(forwardWithRetry(calls, first.address())).isPresent();
-        first.consensus.close();
+        closeables.add(calls);
+        assertThat(forwardWithRetry(calls, firstManager.address())).isPresent();
+        firstManager.consensus.close();
         for (int i = 0; i < 8; i++) {
-            assertThat(calls.forward(first.address(), bytes("q"), LIMIT)).isEmpty();
+            assertThat(calls.forward(firstManager.address(), bytes("q"), TIMEOUT)).isEmpty();
         }
-        first.consensus = Consensus.restart(first.settings(), first.stateAndListener(), first.port());
-        await("the lead", first.consensus::isLeader);
-        assertThat(forwardWithRetry(calls, first.address())).isPresent();
+        firstManager.consensus = Consensus.restart(firstManager.settings(), firstManager.stateAndListener(), firstManager.port());
+        await("the lead", firstManager.consensus::isLeader);
+        assertThat(forwardWithRetry(calls, firstManager.address())).isPresent();
     }
 
     @Test
@@ -760,14 +760,14 @@ class LinkTest {
         second.consensus = Consensus.restart(second.settings(), second.stateAndListener(), second.port());
         second.links.serve(second.consensus);
         var calls = new ManagerLinks(second.identity);
-        open.add(calls);
+        closeables.add(calls);
         calls.announce(second.consensus, second.generations);
 
         await(
                 "the news at the leader",
-                () -> first.consensus.members().stream()
+                () -> firstManager.consensus.members().stream()
                         .anyMatch(member -> member.address().equals(second.address())));
-        assertThat(first.consensus.submit(first.term, bytes("moved"))).isInstanceOf(Submission.Committed.class);
+        assertThat(firstManager.consensus.submit(firstManager.term, bytes("moved"))).isInstanceOf(Submission.Committed.class);
         await("the entry", () -> second.entries.contains("moved"));
     }
 }

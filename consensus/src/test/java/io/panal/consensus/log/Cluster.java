@@ -43,7 +43,7 @@ final class Cluster implements AutoCloseable {
 
     private final Path directory;
     private final String prefix;
-    final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
+    final CertificateAuthority ca = CertificateAuthority.create(Instant.now());
     final Map<String, MemberUnderTest> members = new LinkedHashMap<>();
 
     Cluster(Path directory) {
@@ -54,21 +54,21 @@ final class Cluster implements AutoCloseable {
     /// A state that is the list of its entries, without the blanks that pad them.
     static final class EntryListState implements ReplicatedState {
         /// A test takes the permit to keep snapshots from being written.
-        final Semaphore writing = new Semaphore(1);
+        final Semaphore snapshotPermit = new Semaphore(1);
 
         private final List<String> entries = new ArrayList<>();
-        private final Runnable before;
-        volatile boolean fails;
+        private final Runnable beforeApply;
+        volatile boolean failsToApply;
 
-        /// @param before runs before an entry is applied
-        EntryListState(Runnable before) {
-            this.before = before;
+        /// @param beforeApply runs before an entry is applied
+        EntryListState(Runnable beforeApply) {
+            this.beforeApply = beforeApply;
         }
 
         @Override
         public synchronized void apply(long term, long index, byte[] entry) {
-            before.run();
-            if (fails) {
+            beforeApply.run();
+            if (failsToApply) {
                 throw new IllegalStateException("cannot apply");
             }
             entries.add(new String(entry, StandardCharsets.UTF_8).stripTrailing());
@@ -78,8 +78,8 @@ final class Cluster implements AutoCloseable {
         public synchronized Frozen freeze() {
             List<String> now = List.copyOf(entries);
             return to -> {
-                writing.acquireUninterruptibly();
-                writing.release();
+                snapshotPermit.acquireUninterruptibly();
+                snapshotPermit.release();
                 var out = new DataOutputStream(to);
                 out.writeInt(now.size());
                 for (String entry : now) {
@@ -114,7 +114,7 @@ final class Cluster implements AutoCloseable {
         volatile long term;
         int port;
         volatile Retention retention = new Retention(SNAPSHOT_ENTRIES, 0, 500);
-        volatile Runnable asks = () -> {};
+        volatile Runnable onUnknownManager = () -> {};
         Consensus consensus;
 
         MemberUnderTest(String nodeId, Path directory, Identity identity) {
@@ -181,7 +181,7 @@ final class Cluster implements AutoCloseable {
         @Override
         public void onUnknownManagerCall() {
             events.add("stranger");
-            Thread.ofVirtual().start(asks);
+            Thread.ofVirtual().start(onUnknownManager);
         }
 
         @Override
@@ -197,32 +197,32 @@ final class Cluster implements AutoCloseable {
 
     MemberUnderTest createNode(String name, NodeRole role) throws IOException {
         String id = prefix + name;
-        var node = new MemberUnderTest(id, directory.resolve(name), identity(authority, id, role));
+        var node = new MemberUnderTest(id, directory.resolve(name), identity(ca, id, role));
         node.port = freePort();
-        node.asks = () -> sendMemberships(node);
+        node.onUnknownManager = () -> sendMemberships(node);
         members.put(name, node);
         return node;
     }
 
     /// Sends the lists of all other running members to a member, as the links do.
-    void sendMemberships(MemberUnderTest asker) {
+    void sendMemberships(MemberUnderTest recipient) {
         for (MemberUnderTest other : members.values()) {
-            Consensus asked = other.consensus;
-            if (asked != null && other != asker) {
-                asked.membership().ifPresent(said -> asker.consensus.onPeerMembership(other.nodeId, said));
+            Consensus peer = other.consensus;
+            if (peer != null && other != recipient) {
+                peer.membership().ifPresent(membership -> recipient.consensus.onPeerMembership(other.nodeId, membership));
             }
         }
     }
 
-    static Identity identity(CertificateAuthority authority, String id, NodeRole role) throws IOException {
+    static Identity identity(CertificateAuthority ca, String id, NodeRole role) throws IOException {
         KeyPair key = SigningRequest.newKey();
-        var certificate = authority.issue(
+        var certificate = ca.issue(
                 SigningRequest.parse(SigningRequest.createPem(key)).orElseThrow(),
                 new NodeName(id, role, CLUSTER),
                 Instant.now(),
                 CertificateAuthority.NODE_VALIDITY);
         return new Identity(
-                Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), authority.certificateText()));
+                Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), ca.certificateText()));
     }
 
     MemberUnderTest bootstrap(String name) throws IOException {

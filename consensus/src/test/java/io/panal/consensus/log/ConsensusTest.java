@@ -136,8 +136,8 @@ class ConsensusTest {
         }
     }
 
-    private static void runCommand(String... words) throws Exception {
-        assertThat(new ProcessBuilder(words).inheritIO().start().waitFor()).isZero();
+    private static void runCommand(String... command) throws Exception {
+        assertThat(new ProcessBuilder(command).inheritIO().start().waitFor()).isZero();
     }
 
     @Test
@@ -297,7 +297,7 @@ class ConsensusTest {
     @Test
     void aMemberThatCannotApplyAnEntryStops() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");
-        a.state.fails = true;
+        a.state.failsToApply = true;
         a.consensus.submit(a.term, bytes("x"), _ -> {});
         Cluster.await("the failure", () -> a.events.stream().anyMatch(event -> event.startsWith("failed")));
         assertThat(a.events).contains("lost");
@@ -369,7 +369,7 @@ class ConsensusTest {
     void workersAndNodesOfOtherSwarmsCannotUseTheLog() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");
         for (Identity intruder : List.of(
-                Cluster.identity(cluster.authority, "w", NodeRole.WORKER),
+                Cluster.identity(cluster.ca, "w", NodeRole.WORKER),
                 Cluster.identity(CertificateAuthority.create(Instant.now()), "f", NodeRole.MANAGER))) {
             var node = new MemberUnderTest("intruder", directory.resolve("intruder"), intruder);
             node.port = Cluster.freePort();

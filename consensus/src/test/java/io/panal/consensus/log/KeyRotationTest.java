@@ -214,15 +214,15 @@ class KeyRotationTest {
         MemberUnderTest a = cluster.bootstrap("a");
         cluster.join("b");
         MemberUnderTest slow = cluster.join("c");
-        var end = new CountDownLatch(1);
+        var crashSignal = new CountDownLatch(1);
         slow.beforeEntry = () -> {
-            await(end);
+            await(crashSignal);
             throw new IllegalStateException("the power is lost");
         };
         cluster.write("first");
         a.consensus.requestKeyRotation(PURPOSE);
         Cluster.await("a key that all have", () -> keys(a).activeId() == 2);
-        end.countDown();
+        crashSignal.countDown();
         // Ratis 3.3.0 would never end if it were closed while its state fails.
         Cluster.await(
                 "the end of the engine",
@@ -235,13 +235,13 @@ class KeyRotationTest {
                 "the purge",
                 () -> keys(a).settledId() == 2 && files(a, "log_0-.*").isEmpty());
 
-        var given = new CountDownLatch(1);
-        slow.beforeEntry = () -> await(given);
+        var snapshotInstalled = new CountDownLatch(1);
+        slow.beforeEntry = () -> await(snapshotInstalled);
         slow.restart();
         Cluster.await(
                 "a snapshot",
                 () -> slow.consensus.division().orElseThrow().getRaftLog().getSnapshotIndex() > 0);
-        given.countDown();
+        snapshotInstalled.countDown();
 
         Cluster.await("the entry", () -> slow.state.all().equals(List.of("first")));
         Cluster.await("the key in the snapshot", () -> keys(slow).activeId() == 2);

@@ -12,32 +12,32 @@ import org.junit.jupiter.api.Test;
 
 /// Tests the limits for connections without a certificate.
 class PortClientsTest {
-    private static final InetAddress CROWD = InetAddress.ofLiteral("192.0.2.1");
-    private static final InetAddress NODE = InetAddress.ofLiteral("192.0.2.2");
+    private static final InetAddress FLOODING_ADDRESS = InetAddress.ofLiteral("192.0.2.1");
+    private static final InetAddress NODE_ADDRESS = InetAddress.ofLiteral("192.0.2.2");
 
     private Instant now = Instant.EPOCH;
-    private final PortClients visitors = new PortClients(() -> now);
+    private final PortClients clients = new PortClients(() -> now);
     private final List<String> closed = new ArrayList<>();
 
     private Optional<PortClients.Client> connect(InetAddress from, String name) {
-        return visitors.register(from, () -> closed.add(name));
+        return clients.register(from, () -> closed.add(name));
     }
 
     /// Opens as many connections as the limit, as fast as allowed.
     private void flood() {
-        for (int i = 0; i < PortClients.STRANGERS_MAX; i++) {
-            now = now.plus(PortClients.ANOTHER_AFTER);
-            assertThat(connect(CROWD, "crowd " + i)).isPresent();
+        for (int i = 0; i < PortClients.UNTRUSTED_CONNECTIONS_MAX; i++) {
+            now = now.plus(PortClients.HANDSHAKE_REFILL_INTERVAL);
+            assertThat(connect(FLOODING_ADDRESS, "crowd " + i)).isPresent();
         }
     }
 
     @Test
     void aNewConnectionEvictsAConnectionOfTheBusiestAddress() {
-        PortClients.Client early = connect(NODE, "early").orElseThrow();
+        PortClients.Client early = connect(NODE_ADDRESS, "early").orElseThrow();
         flood();
         assertThat(closed).containsExactly("crowd 0");
 
-        PortClients.Client late = connect(NODE, "late").orElseThrow();
+        PortClients.Client late = connect(NODE_ADDRESS, "late").orElseThrow();
 
         assertThat(closed).containsExactly("crowd 0", "crowd 1");
         assertThat(early.assignToNode("node1")).isTrue();
@@ -46,22 +46,22 @@ class PortClientsTest {
 
     @Test
     void handshakesOfEachAddressAreLimited() {
-        for (int i = 0; i < PortClients.HANDSHAKES_AT_ONCE; i++) {
-            connect(CROWD, "x").orElseThrow().unregister();
+        for (int i = 0; i < PortClients.HANDSHAKE_BURST; i++) {
+            connect(FLOODING_ADDRESS, "x").orElseThrow().unregister();
         }
-        assertThat(connect(CROWD, "x")).isEmpty();
-        assertThat(connect(NODE, "other")).isPresent();
+        assertThat(connect(FLOODING_ADDRESS, "x")).isEmpty();
+        assertThat(connect(NODE_ADDRESS, "other")).isPresent();
 
-        now = now.plus(PortClients.ANOTHER_AFTER);
+        now = now.plus(PortClients.HANDSHAKE_REFILL_INTERVAL);
 
-        assertThat(connect(CROWD, "x")).isPresent();
-        assertThat(connect(CROWD, "x")).isEmpty();
+        assertThat(connect(FLOODING_ADDRESS, "x")).isPresent();
+        assertThat(connect(FLOODING_ADDRESS, "x")).isEmpty();
     }
 
     @Test
     void connectionsOfNodesDoNotCountForTheirAddress() {
-        for (int i = 0; i < 10 * PortClients.HANDSHAKES_AT_ONCE; i++) {
-            assertThat(connect(NODE, "x").orElseThrow().assignToNode("node" + i)).isTrue();
+        for (int i = 0; i < 10 * PortClients.HANDSHAKE_BURST; i++) {
+            assertThat(connect(NODE_ADDRESS, "x").orElseThrow().assignToNode("node" + i)).isTrue();
         }
         assertThat(closed).isEmpty();
     }
@@ -70,21 +70,21 @@ class PortClientsTest {
     void connectionsOfEachNodeAreLimited() {
         List<PortClients.Client> open = new ArrayList<>();
         for (int i = 0; i < PortClients.CONNECTIONS_PER_NODE; i++) {
-            PortClients.Client client = connect(NODE, "x").orElseThrow();
+            PortClients.Client client = connect(NODE_ADDRESS, "x").orElseThrow();
             assertThat(client.assignToNode("node1")).isTrue();
             open.add(client);
         }
-        assertThat(connect(NODE, "x").orElseThrow().assignToNode("node1")).isFalse();
-        assertThat(connect(NODE, "x").orElseThrow().assignToNode("node2")).isTrue();
+        assertThat(connect(NODE_ADDRESS, "x").orElseThrow().assignToNode("node1")).isFalse();
+        assertThat(connect(NODE_ADDRESS, "x").orElseThrow().assignToNode("node2")).isTrue();
 
         open.getFirst().unregister();
 
-        assertThat(connect(NODE, "x").orElseThrow().assignToNode("node1")).isTrue();
+        assertThat(connect(NODE_ADDRESS, "x").orElseThrow().assignToNode("node1")).isTrue();
     }
 
     @Test
     void anIpv6NetworkCountsAsOneAddress() {
-        for (int i = 0; i < PortClients.HANDSHAKES_AT_ONCE; i++) {
+        for (int i = 0; i < PortClients.HANDSHAKE_BURST; i++) {
             assertThat(connect(InetAddress.ofLiteral("2001:db8::" + Integer.toHexString(i + 1)), "x"))
                     .isPresent();
         }

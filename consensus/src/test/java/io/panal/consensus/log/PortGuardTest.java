@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests what a client without a certificate can use of the managers' port.
 @Timeout(120)
 class PortGuardTest {
-    private static final int CROWD = 2 * PortClients.STRANGERS_MAX;
+    private static final int FLOOD_CONNECTIONS = 2 * PortClients.UNTRUSTED_CONNECTIONS_MAX;
     private static final int RESPONSE_MILLIS = 20_000;
 
     @TempDir
@@ -61,7 +61,7 @@ class PortGuardTest {
         return socket;
     }
 
-    private SSLSocket openTlsSocket(String group) throws Exception {
+    private SSLSocket openTlsSocket(String keyExchangeGroup) throws Exception {
         SSLContext context = SSLContext.getInstance("TLSv1.3");
         context.init(null, new TrustManager[] {PinnedTrust.trustAnyServer()}, null);
         var socket = (SSLSocket)
@@ -69,7 +69,7 @@ class PortGuardTest {
         sockets.add(socket);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {"h2"});
-        parameters.setNamedGroups(new String[] {group});
+        parameters.setNamedGroups(new String[] {keyExchangeGroup});
         socket.setSSLParameters(parameters);
         return socket;
     }
@@ -77,9 +77,9 @@ class PortGuardTest {
     /// Whether the server closes the connection while this side sends nothing.
     private static boolean isClosedByServer(Socket socket) {
         try {
-            int said = socket.getInputStream().read();
-            while (said >= 0) {
-                said = socket.getInputStream().read();
+            int nextByte = socket.getInputStream().read();
+            while (nextByte >= 0) {
+                nextByte = socket.getInputStream().read();
             }
             return true;
         } catch (SocketTimeoutException _) {
@@ -91,7 +91,7 @@ class PortGuardTest {
 
     @Test
     void idleConnectionsDoNotBlockMembersAndAreClosedWithinSeconds() throws Exception {
-        for (int i = 0; i < CROWD; i++) {
+        for (int i = 0; i < FLOOD_CONNECTIONS; i++) {
             connectFrom("127.0.0." + (2 + i % 8));
         }
 

@@ -13,10 +13,10 @@ class RatisThreadGroupTest {
     @TempDir
     private Path directory;
 
-    private static void crashRatisThread(RaftServer.Division of) throws InterruptedException {
+    private static void crashRatisThread(RaftServer.Division division) throws InterruptedException {
         Thread thread = Daemon.newBuilder()
-                .setName(of.getMemberId() + "-LeaderStateImpl")
-                .setThreadGroup(of.getThreadGroup())
+                .setName(division.getMemberId() + "-LeaderStateImpl")
+                .setThreadGroup(division.getThreadGroup())
                 .setRunnable(() -> {
                     throw new IllegalStateException("closed meanwhile");
                 })

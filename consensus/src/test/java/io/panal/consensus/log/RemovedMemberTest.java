@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that a removed manager that continues to run, with a certificate that is valid for months, harms nobody.
 class RemovedMemberTest {
-    private static final long FAR_TERM = 1000;
+    private static final long FUTURE_TERM = 1000;
 
     @TempDir
     private Path directory;
@@ -191,7 +191,7 @@ class RemovedMemberTest {
             assertThat(a.consensus.removeMember(removed.nodeId)).isEqualTo(new ChangeResult.Done());
             awaitRemoval(b);
             long term = term(b);
-            stream.onNext(calls.appendEntriesRequest(FAR_TERM));
+            stream.onNext(calls.appendEntriesRequest(FUTURE_TERM));
 
             assertThat(responses.next()).isEqualTo(Status.Code.PERMISSION_DENIED);
             assertThat(term(b)).isEqualTo(term);
@@ -244,12 +244,12 @@ class RemovedMemberTest {
 
     /// Makes Ratis's own calls directly, with a member's certificate.
     private static final class RawRaftClient {
-        private final RaftRpcRequestProto head;
+        private final RaftRpcRequestProto requestHeader;
         final ManagedChannel channel;
 
         RawRaftClient(MemberUnderTest from, MemberUnderTest to) throws Exception {
             RaftGroupId group = to.consensus.division().orElseThrow().getGroup().getGroupId();
-            head = RaftRpcRequestProto.newBuilder()
+            requestHeader = RaftRpcRequestProto.newBuilder()
                     .setRequestorId(id(from))
                     .setReplyId(id(to))
                     .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString()))
@@ -273,7 +273,7 @@ class RemovedMemberTest {
 
         AppendEntriesRequestProto appendEntriesRequest(long term) {
             return AppendEntriesRequestProto.newBuilder()
-                    .setServerRequest(head)
+                    .setServerRequest(requestHeader)
                     .setLeaderTerm(term)
                     .setLeaderCommit(0)
                     .build();
@@ -282,36 +282,36 @@ class RemovedMemberTest {
         void assertAllCallsRejected() throws InterruptedException {
             var asking = RaftServerProtocolServiceGrpc.newBlockingStub(channel);
             TermIndexProto last = TermIndexProto.newBuilder()
-                    .setTerm(FAR_TERM)
+                    .setTerm(FUTURE_TERM)
                     .setIndex(1_000_000)
                     .build();
             assertPermissionDenied(() -> asking.requestVote(RequestVoteRequestProto.newBuilder()
-                    .setServerRequest(head)
-                    .setCandidateTerm(FAR_TERM)
+                    .setServerRequest(requestHeader)
+                    .setCandidateTerm(FUTURE_TERM)
                     .setCandidateLastEntry(last)
                     .build()));
             assertPermissionDenied(() -> asking.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                    .setServerRequest(head)
+                    .setServerRequest(requestHeader)
                     .setLeaderLastEntry(last)
                     .build()));
             assertPermissionDenied(() -> asking.readIndex(
-                    ReadIndexRequestProto.newBuilder().setServerRequest(head).build()));
+                    ReadIndexRequestProto.newBuilder().setServerRequest(requestHeader).build()));
 
             var entries = new Responses<AppendEntriesReplyProto>();
-            stub().appendEntries(entries).onNext(appendEntriesRequest(FAR_TERM));
+            stub().appendEntries(entries).onNext(appendEntriesRequest(FUTURE_TERM));
             assertThat(entries.next()).isEqualTo(Status.Code.PERMISSION_DENIED);
             var snapshot = new Responses<InstallSnapshotReplyProto>();
             stub().installSnapshot(snapshot)
                     .onNext(InstallSnapshotRequestProto.newBuilder()
-                            .setServerRequest(head)
-                            .setLeaderTerm(FAR_TERM)
+                            .setServerRequest(requestHeader)
+                            .setLeaderTerm(FUTURE_TERM)
                             .build());
             assertThat(snapshot.next()).isEqualTo(Status.Code.PERMISSION_DENIED);
             var clients = new Responses<RaftClientReplyProto>();
             RaftClientProtocolServiceGrpc.newStub(channel)
                     .ordered(clients)
                     .onNext(RaftClientRequestProto.newBuilder()
-                            .setRpcRequest(head)
+                            .setRpcRequest(requestHeader)
                             .build());
             assertThat(clients.next()).isEqualTo(Status.Code.PERMISSION_DENIED);
         }

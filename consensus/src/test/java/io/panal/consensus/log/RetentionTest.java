@@ -131,7 +131,7 @@ class RetentionTest {
         write(5, 10);
         List<String> acknowledged = one.state.all();
         assertThat(snapshots(one)).isEmpty();
-        one.state.writing.release();
+        one.state.snapshotPermit.release();
         Cluster.await("the snapshot", () -> snapshots(one).size() == 1);
 
         one.restartAfterClose();
@@ -146,7 +146,7 @@ class RetentionTest {
         assertThat(files(one, ".*draft")).hasSize(1);
 
         one.restartAfterClose();
-        previous.writing.release();
+        previous.snapshotPermit.release();
 
         assertThat(files(one, ".*draft|snapshot.*")).isEmpty();
         Cluster.await("the state", () -> one.state.all().equals(previous.all()));
@@ -154,10 +154,10 @@ class RetentionTest {
 
     private void beginBlockedSnapshot(MemberUnderTest member) throws InterruptedException {
         write(10, 10);
-        member.state.writing.acquire();
+        member.state.snapshotPermit.acquire();
         member.consensus.setRetention(new Retention(5, 0, 0));
         write(1, 10);
-        Cluster.await("the writer", member.state.writing::hasQueuedThreads);
+        Cluster.await("the writer", member.state.snapshotPermit::hasQueuedThreads);
         member.consensus.setRetention(new Retention(10_000, 0, 0));
     }
 }

@@ -21,11 +21,11 @@ import tools.jackson.databind.node.ObjectNode;
 /// directories take precedence.
 public final class CdiDevices {
     /// The directories that vendors' tools write to.
-    public static final List<Path> USUAL = List.of(Path.of("/etc/cdi"), Path.of("/var/run/cdi"));
+    public static final List<Path> DEFAULT_DIRECTORIES = List.of(Path.of("/etc/cdi"), Path.of("/var/run/cdi"));
 
-    private static final String BY_NAME = "cdi";
+    private static final String CDI_DRIVER = "cdi";
     /// The supported vendors of GPUs, and how to create descriptions of their devices.
-    private static final List<GpuVendor> GPUS = List.of(
+    private static final List<GpuVendor> GPU_VENDORS = List.of(
             new GpuVendor(
                     "nvidia",
                     "install nvidia-container-toolkit, and run: nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml"),
@@ -65,12 +65,12 @@ public final class CdiDevices {
     ///
     /// @param specification is changed
     /// @throws IOException if a device is not available; the message names it and the reason
-    public void inject(List<CdiRequest> wishes, ObjectNode specification) throws IOException {
-        Catalog known = read();
-        Set<String> requested = resolveDeviceNames(wishes, known);
+    public void inject(List<CdiRequest> requests, ObjectNode specification) throws IOException {
+        Catalog catalog = read();
+        Set<String> requested = resolveDeviceNames(requests, catalog);
         Set<Path> used = new HashSet<>();
         for (String name : requested) {
-            DeviceDefinition device = known.devices().get(name);
+            DeviceDefinition device = catalog.devices().get(name);
             if (device != null) {
                 if (used.add(device.file().path())) {
                     apply(device.file().common(), specification);
@@ -87,13 +87,13 @@ public final class CdiDevices {
         Set<String> _ = resolveDeviceNames(List.of(request), read());
     }
 
-    private Set<String> resolveDeviceNames(List<CdiRequest> wishes, Catalog known) throws IOException {
+    private Set<String> resolveDeviceNames(List<CdiRequest> requests, Catalog catalog) throws IOException {
         Set<String> requested = new LinkedHashSet<>();
-        for (CdiRequest wish : wishes) {
-            requested.addAll(wish.driver().equals(BY_NAME) ? explicitDeviceNames(wish) : resolveGpuNames(wish, known));
+        for (CdiRequest request : requests) {
+            requested.addAll(request.driver().equals(CDI_DRIVER) ? explicitDeviceNames(request) : resolveGpuNames(request, catalog));
         }
         List<String> missing = requested.stream()
-                .filter(name -> !known.devices().containsKey(name))
+                .filter(name -> !catalog.devices().containsKey(name))
                 .toList();
         if (!missing.isEmpty()) {
             throw new IOException(
@@ -102,7 +102,7 @@ public final class CdiDevices {
                                     String.join(", ", missing),
                                     formatDirectories(),
                                     missing.size() == 1 ? "it" : "them",
-                                    known.errors().stream().map("; "::concat).collect(Collectors.joining())));
+                                    catalog.errors().stream().map("; "::concat).collect(Collectors.joining())));
         }
         return requested;
     }
@@ -119,36 +119,36 @@ public final class CdiDevices {
         return directories.stream().map(Path::toString).collect(Collectors.joining(" or "));
     }
 
-    private static List<String> explicitDeviceNames(CdiRequest wish) throws IOException {
-        if (wish.count() != 0) {
+    private static List<String> explicitDeviceNames(CdiRequest request) throws IOException {
+        if (request.count() != 0) {
             throw new IOException("unexpected count in CDI device request");
         }
-        if (!wish.options().isEmpty()) {
+        if (!request.options().isEmpty()) {
             throw new IOException("unexpected options in CDI device request");
         }
-        return wish.ids();
+        return request.ids();
     }
 
-    private List<String> resolveGpuNames(CdiRequest wish, Catalog known) throws IOException {
+    private List<String> resolveGpuNames(CdiRequest request, Catalog catalog) throws IOException {
         String refusal = "could not select device driver \"%s\" with capabilities: [%s]"
                 .formatted(
-                        wish.driver(),
-                        wish.capabilities().stream()
+                        request.driver(),
+                        request.capabilities().stream()
                                 .map(set -> "[" + String.join(" ", set) + "]")
                                 .collect(Collectors.joining(" ")));
-        List<GpuVendor> fitting = GPUS.stream()
-                .filter(gpus -> List.of("", gpus.vendor()).contains(wish.driver()))
+        List<GpuVendor> fitting = GPU_VENDORS.stream()
+                .filter(gpus -> List.of("", gpus.vendor()).contains(request.driver()))
                 .toList();
         boolean isForGpus =
-                wish.capabilities().stream().anyMatch(set -> set.contains("gpu") && GPU_CAPABILITIES.containsAll(set));
+                request.capabilities().stream().anyMatch(set -> set.contains("gpu") && GPU_CAPABILITIES.containsAll(set));
         if (fitting.isEmpty() || !isForGpus) {
             throw new IOException(refusal);
         }
-        if (wish.count() != 0 && !wish.ids().isEmpty()) {
+        if (request.count() != 0 && !request.ids().isEmpty()) {
             throw new IOException("cannot set both Count and DeviceIDs on device request");
         }
         Optional<GpuVendor> found = fitting.stream()
-                .filter(gpus -> known.devices().keySet().stream().anyMatch(name -> name.startsWith(gpus.kind() + "=")))
+                .filter(gpus -> catalog.devices().keySet().stream().anyMatch(name -> name.startsWith(gpus.kind() + "=")))
                 .findFirst();
         if (found.isEmpty()) {
             throw new IOException("%s: no file in %s describes %s: %s"
@@ -158,11 +158,11 @@ public final class CdiDevices {
                             fitting.getFirst().kind(),
                             fitting.getFirst().remedy()));
         }
-        Stream<String> which = wish.ids().isEmpty()
-                ? wish.count() < 0
+        Stream<String> which = request.ids().isEmpty()
+                ? request.count() < 0
                         ? Stream.of("all")
-                        : IntStream.range(0, wish.count()).mapToObj(Integer::toString)
-                : wish.ids().stream();
+                        : IntStream.range(0, request.count()).mapToObj(Integer::toString)
+                : request.ids().stream();
         return which.map(id -> found.get().kind() + "=" + id).toList();
     }
 
@@ -177,9 +177,9 @@ public final class CdiDevices {
     }
 
     /// If two files of one directory describe the same device, neither is used.
-    private static void read(Path directory, Catalog known) throws IOException {
+    private static void read(Path directory, Catalog catalog) throws IOException {
         Map<String, DeviceDefinition> found = new TreeMap<>();
-        Set<String> twice = new HashSet<>();
+        Set<String> duplicates = new HashSet<>();
         List<Path> files = Directories.list(directory).stream()
                 .filter(file -> file.toString().matches(".*\\.(json|yaml)"))
                 .sorted()
@@ -188,19 +188,19 @@ public final class CdiDevices {
             try {
                 CdiFile file = CdiFile.read(path);
                 file.devices().forEach((name, edits) -> {
-                    String whole = file.kind() + "=" + name;
-                    DeviceDefinition other = found.put(whole, new DeviceDefinition(file, edits));
-                    if (other != null && twice.add(whole)) {
-                        known.errors()
+                    String qualifiedName = file.kind() + "=" + name;
+                    DeviceDefinition other = found.put(qualifiedName, new DeviceDefinition(file, edits));
+                    if (other != null && duplicates.add(qualifiedName)) {
+                        catalog.errors()
                                 .add("both %s and %s describe %s"
-                                        .formatted(other.file().path(), path, whole));
+                                        .formatted(other.file().path(), path, qualifiedName));
                     }
                 });
             } catch (IOException wrong) {
-                known.errors().add("%s cannot be read: %s".formatted(path, wrong.getMessage()));
+                catalog.errors().add("%s cannot be read: %s".formatted(path, wrong.getMessage()));
             }
         }
-        known.devices().putAll(found);
-        known.devices().keySet().removeAll(twice);
+        catalog.devices().putAll(found);
+        catalog.devices().keySet().removeAll(duplicates);
     }
 }

@@ -28,15 +28,15 @@ record CdiFile(Path path, String kind, Map<String, ContainerEdits> devices, Cont
             List.of("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "1.0.0");
     private static final Set<String> FIELDS = Set.of("cdiVersion", "kind", "annotations", "devices", "containerEdits");
     private static final Set<String> DEVICE_FIELDS = Set.of("name", "annotations", "containerEdits");
-    private static final String KIND = "[a-zA-Z]([a-zA-Z0-9_.-]*[a-zA-Z0-9])?/[a-zA-Z]([a-zA-Z0-9_.-]*[a-zA-Z0-9])?";
-    private static final String NAME = "[a-zA-Z0-9]([a-zA-Z0-9_.:-]*[a-zA-Z0-9])?";
+    private static final String KIND_PATTERN = "[a-zA-Z]([a-zA-Z0-9_.-]*[a-zA-Z0-9])?/[a-zA-Z]([a-zA-Z0-9_.-]*[a-zA-Z0-9])?";
+    private static final String DEVICE_NAME_PATTERN = "[a-zA-Z0-9]([a-zA-Z0-9_.:-]*[a-zA-Z0-9])?";
 
     /// @throws IOException if the file is invalid; the message says why
     static CdiFile read(Path path) throws IOException {
         JsonNode tree = parseYaml(Files.readString(path));
         rejectUnknownFields(tree, FIELDS);
         String kind = tree.path("kind").asString("");
-        if (!kind.matches(KIND)) {
+        if (!kind.matches(KIND_PATTERN)) {
             throw new IOException("invalid kind \"%s\": expected VENDOR/CLASS, such as acme.com/tool".formatted(kind));
         }
         Map<String, ContainerEdits> devices = new LinkedHashMap<>();
@@ -44,7 +44,7 @@ record CdiFile(Path path, String kind, Map<String, ContainerEdits> devices, Cont
             rejectUnknownFields(device, DEVICE_FIELDS);
             String name = device.path("name").asString("");
             ContainerEdits edits = ContainerEdits.of(device.path("containerEdits"));
-            if (!name.matches(NAME) || edits.isEmpty()) {
+            if (!name.matches(DEVICE_NAME_PATTERN) || edits.isEmpty()) {
                 throw new IOException("invalid device \"%s\": %s"
                         .formatted(name, edits.isEmpty() ? "it changes nothing" : "this name is not allowed"));
             }

@@ -23,7 +23,7 @@ record ContainerEdits(JsonNode tree) {
     private static final Set<String> HOOKS =
             Set.of("prestart", "createRuntime", "createContainer", "startContainer", "poststart", "poststop");
     private static final Set<String> MOUNT_FIELDS = Set.of("hostPath", "containerPath", "options", "type");
-    private static final Set<String> CACHE_FIELDS =
+    private static final Set<String> INTEL_RDT_FIELDS =
             Set.of("closID", "l3CacheSchema", "memBwSchema", "enableCMT", "enableMBM");
 
     /// @throws IOException if they are invalid; the message says why
@@ -56,7 +56,7 @@ record ContainerEdits(JsonNode tree) {
                             || text(mount, "containerPath").isEmpty(),
                     "a mount has no hostPath or no containerPath");
         }
-        CdiFile.rejectUnknownFields(tree.path("intelRdt"), CACHE_FIELDS);
+        CdiFile.rejectUnknownFields(tree.path("intelRdt"), INTEL_RDT_FIELDS);
         return new ContainerEdits(tree);
     }
 
@@ -88,7 +88,7 @@ record ContainerEdits(JsonNode tree) {
 
     /// Whether an element of a list has a field.
     boolean has(String list, String field) {
-        return tree.path(list).valueStream().anyMatch(each -> each.has(field));
+        return tree.path(list).valueStream().anyMatch(element -> element.has(field));
     }
 
     /// Applies the changes to a specification.
@@ -119,7 +119,7 @@ record ContainerEdits(JsonNode tree) {
         for (JsonNode group : tree.path("additionalGids")) {
             ArrayNode groups = process.withObjectProperty("user").withArrayProperty("additionalGids");
             if (group.asLong() != 0) {
-                replace(groups, each -> each.asLong() == group.asLong(), group);
+                replace(groups, existingGroup -> existingGroup.asLong() == group.asLong(), group);
             }
         }
     }
@@ -142,9 +142,9 @@ record ContainerEdits(JsonNode tree) {
     }
 
     /// Appends an element, and removes those that it replaces.
-    private static void replace(ArrayNode list, DuplicateMatcher likeness, JsonNode one) {
-        list.removeIf(likeness::matches);
-        list.add(one);
+    private static void replace(ArrayNode list, DuplicateMatcher matcher, JsonNode replacement) {
+        list.removeIf(matcher::matches);
+        list.add(replacement);
     }
 
     private static void addDevice(ObjectNode specification, JsonNode requested) throws IOException {
@@ -164,7 +164,7 @@ record ContainerEdits(JsonNode tree) {
             }
         }
         ObjectNode linux = specification.withObjectProperty("linux");
-        replace(linux.withArrayProperty("devices"), each -> text(each, "path").equals(text(requested, "path")), device);
+        replace(linux.withArrayProperty("devices"), existingDevice -> text(existingDevice, "path").equals(text(requested, "path")), device);
         if (text(device, "type").matches("[bc]")) {
             String access = text(requested, "permissions");
             linux.withObjectProperty("resources")
@@ -214,7 +214,7 @@ record ContainerEdits(JsonNode tree) {
                 options.add("rbind");
             }
             String place = text(mount, "destination");
-            replace(mounts, each -> text(each, "destination").equals(place), mount);
+            replace(mounts, existingMount -> text(existingMount, "destination").equals(place), mount);
         }
         List<JsonNode> sorted = new ArrayList<>(mounts.valueStream().toList());
         sorted.sort(Comparator.comparingInt(

@@ -36,7 +36,7 @@ public record DeviceNode(String path, char type, long major, long minor, int mod
     }
 
     /// The same device with another path.
-    public DeviceNode withPath(String other) {
-        return new DeviceNode(other, type, major, minor, mode, owner);
+    public DeviceNode withPath(String newPath) {
+        return new DeviceNode(newPath, type, major, minor, mode, owner);
     }
 }

@@ -7,10 +7,10 @@ import java.nio.file.StandardOpenOption;
 
 /// The freezer of a control group, in either version.
 public record Freezer(Path directory) {
-    private static final Path GROUPS = Path.of("/sys/fs/cgroup");
+    private static final Path CGROUP_ROOT = Path.of("/sys/fs/cgroup");
 
     public static Freezer of(String group) {
-        Path root = Files.exists(GROUPS.resolve("cgroup.controllers")) ? GROUPS : GROUPS.resolve("freezer");
+        Path root = Files.exists(CGROUP_ROOT.resolve("cgroup.controllers")) ? CGROUP_ROOT : CGROUP_ROOT.resolve("freezer");
         return new Freezer(Path.of(root.toString(), group));
     }
 

@@ -23,14 +23,14 @@ import java.util.stream.Collectors;
 /// `TASK.lease` has the end in hundredths of a second of `/proc/uptime` with the fence's number, and then a
 /// group in each line. The watcher leaves `TASK.lapsed` when it kills.
 final class LeaseWatcher {
-    private static final String LEASE = ".lease";
-    private static final String LAPSED = ".lapsed";
-    private static final String SPARE = ".spare";
-    private static final long MILLIS_PER_UNIT = 10;
+    private static final String LEASE_SUFFIX = ".lease";
+    private static final String LAPSED_SUFFIX = ".lapsed";
+    private static final String SPARE_SUFFIX = ".spare";
+    private static final long MILLIS_PER_CENTISECOND = 10;
 
     /// It kills with built-in commands, because the host may have no free process. Version 1 has no `cgroup.kill`,
     /// and its frozen processes die only when they are thawed.
-    private static final String END_GROUP = """
+    private static final String KILL_CGROUP_FUNCTION = """
             end() {
                 [ -d "$1" ] || return 0
                 [ -e "$1/freezer.state" ] && echo FROZEN > "$1/freezer.state"
@@ -44,7 +44,7 @@ final class LeaseWatcher {
             }
             """;
 
-    private static final String WATCH = END_GROUP + """
+    private static final String WATCH_SCRIPT = KILL_CGROUP_FUNCTION + """
             while [ -d "$1" ]; do
                 read -r now _ < /proc/uptime
                 for lease in "$1"/*.lease; do
@@ -79,7 +79,7 @@ final class LeaseWatcher {
 
     private static Duration uptime() throws IOException {
         String seconds = Files.readString(Path.of("/proc/uptime")).split(" ", 2)[0];
-        return Duration.ofMillis(Long.parseLong(seconds.replace(".", "")) * MILLIS_PER_UNIT);
+        return Duration.ofMillis(Long.parseLong(seconds.replace(".", "")) * MILLIS_PER_CENTISECOND);
     }
 
     /// The watcher's clock, which nobody can set, and which goes on while the host sleeps.
@@ -98,30 +98,30 @@ final class LeaseWatcher {
         if (!Files.isDirectory(directory)) {
             return;
         }
-        try (var files = Files.newDirectoryStream(directory, "*" + LEASE)) {
+        try (var files = Files.newDirectoryStream(directory, "*" + LEASE_SUFFIX)) {
             for (Path file : files) {
                 String[] words = Files.readString(file).split("\\s", 3);
                 // A power failure may have emptied it.
                 if (words.length == 3) {
                     leases.adopt(
-                            new Id<>(file.getFileName().toString().replace(LEASE, "")),
+                            new Id<>(file.getFileName().toString().replace(LEASE_SUFFIX, "")),
                             Long.parseLong(words[1]),
-                            Duration.ofMillis(Long.parseLong(words[0]) * MILLIS_PER_UNIT));
+                            Duration.ofMillis(Long.parseLong(words[0]) * MILLIS_PER_CENTISECOND));
                 }
             }
         }
     }
 
     /// Two files take turns, so that a renewal needs no room on a full file system.
-    void watch(Id<Task> task, NodeLeases.Lease lease, Collection<Path> groups) throws IOException {
-        String lines = groups.stream().map(group -> group + "\n").collect(Collectors.joining());
-        String text = lease.end().toMillis() / MILLIS_PER_UNIT + " " + lease.fence() + "\n" + lines;
-        Path file = directory.resolve(task + LEASE);
+    void watch(Id<Task> task, NodeLeases.Lease lease, Collection<Path> cgroups) throws IOException {
+        String lines = cgroups.stream().map(group -> group + "\n").collect(Collectors.joining());
+        String text = lease.end().toMillis() / MILLIS_PER_CENTISECOND + " " + lease.fence() + "\n" + lines;
+        Path file = directory.resolve(task + LEASE_SUFFIX);
         if (!Files.exists(file)) {
             writeAtomically(file, text);
             return;
         }
-        Path spare = directory.resolve(task + SPARE);
+        Path spare = directory.resolve(task + SPARE_SUFFIX);
         try (var out = new RandomAccessFile(spare.toFile(), "rw")) {
             out.write(text.getBytes(StandardCharsets.UTF_8));
             out.setLength(out.getFilePointer());
@@ -135,9 +135,9 @@ final class LeaseWatcher {
 
     /// Moves the end of each lease to now.
     void expireAll() throws IOException {
-        try (var files = Files.newDirectoryStream(directory, "*" + LEASE)) {
+        try (var files = Files.newDirectoryStream(directory, "*" + LEASE_SUFFIX)) {
             for (Path file : files) {
-                String end = Long.toString(now().toMillis() / MILLIS_PER_UNIT);
+                String end = Long.toString(now().toMillis() / MILLIS_PER_CENTISECOND);
                 writeAtomically(file, Files.readString(file).replaceFirst("^[0-9]+", end));
             }
         }
@@ -149,20 +149,20 @@ final class LeaseWatcher {
     }
 
     void unwatch(Id<Task> task) throws IOException {
-        Files.deleteIfExists(directory.resolve(task + SPARE));
-        Files.deleteIfExists(directory.resolve(task + LEASE));
+        Files.deleteIfExists(directory.resolve(task + SPARE_SUFFIX));
+        Files.deleteIfExists(directory.resolve(task + LEASE_SUFFIX));
     }
 
     void markLapsed(Id<Task> task) throws IOException {
-        writeAtomically(directory.resolve(task + LAPSED), "");
+        writeAtomically(directory.resolve(task + LAPSED_SUFFIX), "");
     }
 
     boolean hasLapsed(Id<Task> task) {
-        return Files.exists(directory.resolve(task + LAPSED));
+        return Files.exists(directory.resolve(task + LAPSED_SUFFIX));
     }
 
     void clearLapseMarker(Id<Task> task) throws IOException {
-        Files.deleteIfExists(directory.resolve(task + LAPSED));
+        Files.deleteIfExists(directory.resolve(task + LAPSED_SUFFIX));
     }
 
     /// Starts the watcher, also in place of one that somebody has killed or stopped.
@@ -172,7 +172,7 @@ final class LeaseWatcher {
                 .filter(status -> !status.isHeld() && !status.hasEnded())
                 .isPresent();
         if (!isWell) {
-            writeAtomically(script, WATCH);
+            writeAtomically(script, WATCH_SCRIPT);
             ProcessHandle next = launch("setsid", "sh", script.toString(), directory.toString())
                     .toHandle();
             stop();
@@ -187,9 +187,9 @@ final class LeaseWatcher {
     }
 
     /// Kills what is left in a group now.
-    static void kill(Path group) throws IOException {
-        if (Files.isDirectory(group)) {
-            Process shell = launch("sh", "-c", END_GROUP + "end \"$0\" /dev/null", group.toString());
+    static void kill(Path cgroup) throws IOException {
+        if (Files.isDirectory(cgroup)) {
+            Process shell = launch("sh", "-c", KILL_CGROUP_FUNCTION + "end \"$0\" /dev/null", cgroup.toString());
             int _ = Interrupts.callOrFail(shell::waitFor, "interrupted while a fenced task was killed");
         }
     }

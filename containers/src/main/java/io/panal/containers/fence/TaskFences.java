@@ -50,16 +50,16 @@ public final class TaskFences implements AutoCloseable {
     private final LeaseWatcher watcher;
     private final NodeLeases leases = new NodeLeases();
     private final Map<Id<Task>, Guard> guards = new TreeMap<>();
-    private Consumer<LeaseRequest> leader = _ -> {};
-    private Duration requestAt = Duration.ZERO;
+    private Consumer<LeaseRequest> requestSender = _ -> {};
+    private Duration nextRenewalAt = Duration.ZERO;
     private String lastFailure = "";
-    private volatile boolean hasUntoldLapse;
+    private volatile boolean hasUnreportedLapse;
     private boolean isRunning;
     private boolean isClosed;
 
     /// What ends with one task's lease.
     private static final class Guard {
-        final Set<Path> groups = new TreeSet<>();
+        final Set<Path> cgroups = new TreeSet<>();
         Optional<NetworkNamespace> namespace = Optional.empty();
         Optional<NetworkLease> network = Optional.empty();
         Optional<NodeLeases.Lease> applied = Optional.empty();
@@ -89,19 +89,19 @@ public final class TaskFences implements AutoCloseable {
         wakeReconciler();
     }
 
-    /// @param next must not block
-    public synchronized void sendRequestsTo(Consumer<LeaseRequest> next) {
-        leader = next;
+    /// @param sender must not block
+    public synchronized void sendRequestsTo(Consumer<LeaseRequest> sender) {
+        requestSender = sender;
     }
 
     /// Call it before the agent gets these orders.
     public synchronized void onOrders(List<Assignment> orders) {
-        hasUntoldLapse = false;
+        hasUnreportedLapse = false;
         if (leases.all().isEmpty() && orders.stream().allMatch(order -> order.fence() == 0)) {
             return;
         }
         if (leases.onOrders(orders, watcher.now())) {
-            requestAt = Duration.ZERO;
+            nextRenewalAt = Duration.ZERO;
         }
         wakeReconciler();
     }
@@ -121,7 +121,7 @@ public final class TaskFences implements AutoCloseable {
     public synchronized boolean extendForStop(Deadline end) throws InterruptedException {
         leases.beginStop(watcher.now());
         while (!leases.isReadyToStop() && !end.isOver()) {
-            requestAt = Duration.ZERO;
+            nextRenewalAt = Duration.ZERO;
             reconcile();
             wait(POLL_INTERVAL.toMillis());
         }
@@ -159,11 +159,11 @@ public final class TaskFences implements AutoCloseable {
         attempt(() -> {
             watcher.ensureRunning();
             Duration now = watcher.now();
-            if (requestAt.compareTo(now) <= 0) {
-                requestAt = now.plus(Fences.RENEWAL_INTERVAL);
+            if (nextRenewalAt.compareTo(now) <= 0) {
+                nextRenewalAt = now.plus(Fences.RENEWAL_INTERVAL);
                 Set<Id<Task>> vanished = findVanishedTasks();
                 leases.request(now, task -> isGuarded(task) && !vanished.contains(task))
-                        .ifPresent(leader);
+                        .ifPresent(requestSender);
             }
         });
     }
@@ -227,7 +227,7 @@ public final class TaskFences implements AutoCloseable {
     }
 
     private void addToGuard(ContainerPlan plan, Guard guard) {
-        guard.groups.add(Freezer.of(settings.cgroup(plan)).directory());
+        guard.cgroups.add(Freezer.of(settings.cgroup(plan)).directory());
         if (plan.host().network() instanceof NetworkPlan.Joined(String path)) {
             guard.namespace = Optional.of(new NetworkNamespace(Path.of(path)));
         }
@@ -239,7 +239,7 @@ public final class TaskFences implements AutoCloseable {
         if (guard.applied.equals(Optional.of(lease))) {
             return;
         }
-        watcher.watch(task, lease, guard.groups);
+        watcher.watch(task, lease, guard.cgroups);
         guard.applied = Optional.of(lease);
         Optional<NetworkLease> network = guard.openNetwork();
         if (network.isPresent()) {
@@ -303,7 +303,7 @@ public final class TaskFences implements AutoCloseable {
             return;
         }
         attempt(() -> {
-            for (Path group : guardOf(task).groups) {
+            for (Path group : guardOf(task).cgroups) {
                 LeaseWatcher.kill(group);
             }
             boolean isOrdered = !leases.findAbandonedTasks(watcher.now()).contains(task);
@@ -314,7 +314,7 @@ public final class TaskFences implements AutoCloseable {
             guards.remove(task);
             // Its program may have given up without a network, before the watcher came.
             if (lease.isExpired(watcher.now()) && isOrdered) {
-                hasUntoldLapse = true;
+                hasUnreportedLapse = true;
                 watcher.markLapsed(task);
             }
         });
@@ -326,12 +326,12 @@ public final class TaskFences implements AutoCloseable {
     }
 
     /// The event for a task's end: the usual one, unless its fence is the cause.
-    public AgentEvent toEndEvent(Id<Task> task, AgentEvent usual) {
-        boolean hasSucceeded = usual instanceof AgentEvent.Exited exited && exited.exitCode() == 0;
+    public AgentEvent toEndEvent(Id<Task> task, AgentEvent defaultEvent) {
+        boolean hasSucceeded = defaultEvent instanceof AgentEvent.Exited exited && exited.exitCode() == 0;
         if (hasSucceeded || !hasLapsed(task)) {
-            return usual;
+            return defaultEvent;
         }
-        if (usual instanceof AgentEvent.Exited) {
+        if (defaultEvent instanceof AgentEvent.Exited) {
             LOG.log(Level.WARNING, () -> "a fenced task has ended with its lease task=" + task);
         }
         return new AgentEvent.Lapsed(task);
@@ -341,7 +341,7 @@ public final class TaskFences implements AutoCloseable {
     public List<Condition> conditions() {
         String cause = "its fenced tasks are stopped, because it has had no leader with a quorum for %d s"
                 .formatted(Fences.LEASE.toSeconds());
-        return hasUntoldLapse
+        return hasUnreportedLapse
                 ? List.of(Condition.note(Condition.Kind.RUNTIME, cause, "a leader with a quorum starts them again")
                         .withSubject("fence"))
                 : List.of();

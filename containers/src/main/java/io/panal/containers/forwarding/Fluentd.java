@@ -18,11 +18,11 @@ final class Fluentd implements Receiver {
     private static final int TEXT_32 = 0xdb;
 
     private final LogSource sender;
-    private final ReceiverConnection wire;
+    private final ReceiverConnection connection;
 
-    Fluentd(LogSource sender, ReceiverConnection wire) {
+    Fluentd(LogSource sender, ReceiverConnection connection) {
         this.sender = sender;
-        this.wire = wire;
+        this.connection = connection;
     }
 
     @Override
@@ -44,7 +44,7 @@ final class Fluentd implements Receiver {
             writeString(out, field.getKey());
             writeString(out, field.getValue());
         }
-        wire.send(bytes.toByteArray());
+        connection.send(bytes.toByteArray());
     }
 
     private static void writeString(DataOutputStream out, String text) throws IOException {
@@ -56,11 +56,11 @@ final class Fluentd implements Receiver {
 
     @Override
     public int localPort() {
-        return wire.localPort();
+        return connection.localPort();
     }
 
     @Override
     public void close() throws IOException {
-        wire.close();
+        connection.close();
     }
 }

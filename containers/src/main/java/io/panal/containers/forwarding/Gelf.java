@@ -15,17 +15,17 @@ import java.util.zip.GZIPOutputStream;
 ///
 /// Source: GELF's payload specification. The names of additional fields are dockerd's.
 final class Gelf implements Receiver {
-    private static final int PIECE_BYTES = 1420;
-    private static final int MOST_PIECES = 128;
-    private static final int HEAD_BYTES = 12;
+    private static final int CHUNK_BYTES = 1420;
+    private static final int CHUNKS_MAX = 128;
+    private static final int CHUNK_HEADER_BYTES = 12;
 
     private final Map<String, Object> fields = new TreeMap<>();
-    private final boolean isStream;
-    private final ReceiverConnection wire;
+    private final boolean isTcp;
+    private final ReceiverConnection connection;
 
     Gelf(LogSource sender, ReceiverConnection.Address address) throws IOException {
-        this.isStream = address.protocol().equals("tcp");
-        this.wire = ReceiverConnection.create(address);
+        this.isTcp = address.protocol().equals("tcp");
+        this.connection = ReceiverConnection.create(address);
         sender.attributes().forEach((name, value) -> fields.put("_" + name, value));
         fields.put("version", "1.1");
         fields.put("host", HostName.read());
@@ -43,9 +43,9 @@ final class Gelf implements Receiver {
         message.put("timestamp", BigDecimal.valueOf(line.time().toEpochMilli(), 3));
         message.put("level", line.isError() ? 3 : 6);
         byte[] json = Codec.JSON.write(message);
-        if (isStream) {
+        if (isTcp) {
             // Over TCP, a zero byte ends each message.
-            wire.send(Arrays.copyOf(json, json.length + 1));
+            connection.send(Arrays.copyOf(json, json.length + 1));
             return;
         }
         var packed = new ByteArrayOutputStream();
@@ -56,16 +56,16 @@ final class Gelf implements Receiver {
     }
 
     private void sendChunked(byte[] bytes) throws IOException {
-        int count = (bytes.length + PIECE_BYTES - 1) / PIECE_BYTES;
-        if (count == 1 || count > MOST_PIECES) {
-            wire.send(bytes);
+        int count = (bytes.length + CHUNK_BYTES - 1) / CHUNK_BYTES;
+        if (count == 1 || count > CHUNKS_MAX) {
+            connection.send(bytes);
             return;
         }
         long id = ThreadLocalRandom.current().nextLong();
         for (int piece = 0; piece < count; piece++) {
-            int start = piece * PIECE_BYTES;
-            int length = Math.min(PIECE_BYTES, bytes.length - start);
-            wire.send(ByteBuffer.allocate(HEAD_BYTES + length)
+            int start = piece * CHUNK_BYTES;
+            int length = Math.min(CHUNK_BYTES, bytes.length - start);
+            connection.send(ByteBuffer.allocate(CHUNK_HEADER_BYTES + length)
                     .put((byte) 0x1e)
                     .put((byte) 0x0f)
                     .putLong(id)
@@ -78,11 +78,11 @@ final class Gelf implements Receiver {
 
     @Override
     public int localPort() {
-        return wire.localPort();
+        return connection.localPort();
     }
 
     @Override
     public void close() throws IOException {
-        wire.close();
+        connection.close();
     }
 }

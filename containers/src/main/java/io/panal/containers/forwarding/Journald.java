@@ -14,10 +14,10 @@ final class Journald implements Receiver {
             new ReceiverConnection.Address("unixgram", "", 0, "/run/systemd/journal/socket");
 
     private final Map<String, String> fields = new LinkedHashMap<>();
-    private final ReceiverConnection wire;
+    private final ReceiverConnection connection;
 
-    Journald(LogSource sender, ReceiverConnection wire) {
-        this.wire = wire;
+    Journald(LogSource sender, ReceiverConnection connection) {
+        this.connection = connection;
         sender.attributes()
                 .forEach((name, value) ->
                         fields.put(name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9_]", "_"), value));
@@ -38,16 +38,16 @@ final class Journald implements Receiver {
                 .append('\n'));
         message.append("PRIORITY=").append(line.isError() ? 3 : 6).append('\n');
         message.append("MESSAGE=").append(line.text()).append('\n');
-        wire.send(message.toString().getBytes(StandardCharsets.UTF_8));
+        connection.send(message.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
     public int localPort() {
-        return wire.localPort();
+        return connection.localPort();
     }
 
     @Override
     public void close() throws IOException {
-        wire.close();
+        connection.close();
     }
 }

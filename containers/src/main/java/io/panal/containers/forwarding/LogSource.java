@@ -8,9 +8,9 @@ import java.util.Map;
 /// @param tag the name under which receivers store the lines
 public record LogSource(
         String id, String name, String image, String imageId, Map<String, String> attributes, String tag) {
-    private static final int SHORT_ID = 12;
+    private static final int SHORT_ID_LENGTH = 12;
 
     String shortId() {
-        return id.substring(0, SHORT_ID);
+        return id.substring(0, SHORT_ID_LENGTH);
     }
 }

@@ -31,9 +31,9 @@ interface ReceiverConnection extends Closeable {
         /// Reads `tcp://host:port`, `udp://host` or `unixgram:///path`.
         ///
         /// @throws IllegalArgumentException if the text has another form
-        static Address parse(String text, int usualPort) {
-            URI said = Receivers.parseUri(text);
-            String scheme = said.getScheme() == null ? "" : said.getScheme().toLowerCase(Locale.ROOT);
+        static Address parse(String text, int defaultPort) {
+            URI uri = Receivers.parseUri(text);
+            String scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
             // Syslog's socket only accepts datagrams, but Docker's users write both schemes for it.
             String protocol = scheme.equals("unix") ? "unixgram" : scheme;
             if (!PROTOCOLS.contains(protocol)) {
@@ -42,9 +42,9 @@ interface ReceiverConnection extends Closeable {
             }
             return new Address(
                     protocol,
-                    said.getHost() == null ? "" : said.getHost(),
-                    said.getPort() < 0 ? usualPort : said.getPort(),
-                    said.getPath() == null ? "" : said.getPath());
+                    uri.getHost() == null ? "" : uri.getHost(),
+                    uri.getPort() < 0 ? defaultPort : uri.getPort(),
+                    uri.getPath() == null ? "" : uri.getPath());
         }
 
         InetSocketAddress resolve() throws IOException {
@@ -74,14 +74,14 @@ interface ReceiverConnection extends Closeable {
     /// messages of its last second are then sent again.
     final class Tcp implements ReceiverConnection {
         private static final int TIMEOUT_MILLIS = 5000;
-        private static final Duration REPEATED = Duration.ofSeconds(1);
-        private static final int REPEATED_BYTES_MAX = 256 << 10;
+        private static final Duration RESEND_WINDOW = Duration.ofSeconds(1);
+        private static final int RESEND_BYTES_MAX = 256 << 10;
 
         private record SentMessage(ByteBuffer message, Deadline expiry) {}
 
         private final Address address;
         private final Deque<SentMessage> recent = new ArrayDeque<>();
-        private final ByteBuffer ignored = ByteBuffer.allocate(256);
+        private final ByteBuffer discardBuffer = ByteBuffer.allocate(256);
         private int recentBytes;
         private SocketChannel channel = SocketChannel.open();
 
@@ -106,18 +106,18 @@ interface ReceiverConnection extends Closeable {
                 throw broken;
             }
             while (!recent.isEmpty()
-                    && (recentBytes > REPEATED_BYTES_MAX
+                    && (recentBytes > RESEND_BYTES_MAX
                             || recent.getFirst().expiry().isOver())) {
                 recentBytes -= recent.removeFirst().message().capacity();
             }
-            recent.add(new SentMessage(ByteBuffer.wrap(message), Deadline.after(REPEATED)));
+            recent.add(new SentMessage(ByteBuffer.wrap(message), Deadline.after(RESEND_WINDOW)));
             recentBytes += message.length;
         }
 
         /// The first write after the receiver's end would succeed, and be lost.
         private boolean isClosedByPeer() throws IOException {
             channel.configureBlocking(false);
-            boolean isEnded = channel.read(ignored.clear()) < 0;
+            boolean isEnded = channel.read(discardBuffer.clear()) < 0;
             channel.configureBlocking(true);
             return isEnded;
         }

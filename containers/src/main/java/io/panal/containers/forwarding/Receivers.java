@@ -59,8 +59,8 @@ public final class Receivers {
     }
 
     private static ReceiverConnection.Address fluentdAddress(Map<String, String> options) {
-        String said = options.getOrDefault("fluentd-address", "127.0.0.1:24224");
-        return ReceiverConnection.Address.parse(said.contains("://") ? said : "tcp://" + said, 24224);
+        String address = options.getOrDefault("fluentd-address", "127.0.0.1:24224");
+        return ReceiverConnection.Address.parse(address.contains("://") ? address : "tcp://" + address, 24224);
     }
 
     /// @param options must be valid

@@ -5,26 +5,26 @@ import java.nio.charset.StandardCharsets;
 
 /// Sends lines to syslog, on this host or another.
 final class Syslog implements Receiver {
-    private final SyslogFormat form;
-    private final ReceiverConnection wire;
+    private final SyslogFormat format;
+    private final ReceiverConnection connection;
 
-    Syslog(SyslogFormat form, ReceiverConnection wire) {
-        this.form = form;
-        this.wire = wire;
+    Syslog(SyslogFormat format, ReceiverConnection connection) {
+        this.format = format;
+        this.connection = connection;
     }
 
     @Override
     public void send(Line line) throws IOException {
-        wire.send(form.formatLine(line).getBytes(StandardCharsets.UTF_8));
+        connection.send(format.formatLine(line).getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
     public int localPort() {
-        return wire.localPort();
+        return connection.localPort();
     }
 
     @Override
     public void close() throws IOException {
-        wire.close();
+        connection.close();
     }
 }

@@ -15,12 +15,12 @@ record SyslogFormat(String format, int facility, String host, String tag) {
     private static final List<String> FORMATS = List.of("", "rfc3164", "rfc5424", "rfc5424micro");
     private static final List<String> FACILITIES = List.of(
             "kern", "user", "mail", "daemon", "auth", "syslog", "lpr", "news", "uucp", "cron", "authpriv", "ftp");
-    private static final int FIRST_LOCAL = 16;
-    private static final int ERROR = 3;
-    private static final int INFORMATIONAL = 6;
-    private static final String USUAL_ADDRESS = "unixgram:///dev/log";
+    private static final int FACILITY_LOCAL0 = 16;
+    private static final int SEVERITY_ERROR = 3;
+    private static final int SEVERITY_INFORMATIONAL = 6;
+    private static final String DEFAULT_ADDRESS = "unixgram:///dev/log";
 
-    private static final DateTimeFormatter STAMP =
+    private static final DateTimeFormatter RFC_3164_TIMESTAMP =
             DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss", Locale.ROOT).withZone(ZoneId.systemDefault());
     private static final DateTimeFormatter SECONDS =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX").withZone(ZoneId.systemDefault());
@@ -36,7 +36,7 @@ record SyslogFormat(String format, int facility, String host, String tag) {
     }
 
     static ReceiverConnection.Address address(Map<String, String> options) {
-        return ReceiverConnection.Address.parse(options.getOrDefault("syslog-address", USUAL_ADDRESS), 514);
+        return ReceiverConnection.Address.parse(options.getOrDefault("syslog-address", DEFAULT_ADDRESS), 514);
     }
 
     static Optional<String> findOptionError(Map<String, String> options) {
@@ -53,17 +53,17 @@ record SyslogFormat(String format, int facility, String host, String tag) {
     /// @return -1 if the name is unknown
     private static int parseFacility(String name) {
         if (name.matches("local[0-7]")) {
-            return FIRST_LOCAL + name.charAt(5) - '0';
+            return FACILITY_LOCAL0 + name.charAt(5) - '0';
         }
         return name.matches("[0-9]|1[0-9]|2[0-3]") ? Integer.parseInt(name) : FACILITIES.indexOf(name);
     }
 
     String formatLine(Receiver.Line line) {
-        int priority = 8 * facility + (line.isError() ? ERROR : INFORMATIONAL);
+        int priority = 8 * facility + (line.isError() ? SEVERITY_ERROR : SEVERITY_INFORMATIONAL);
         long pid = ProcessHandle.current().pid();
         return switch (format) {
             case "rfc3164" ->
-                "<%d>%s %s %s[%d]: %s\n".formatted(priority, STAMP.format(line.time()), host, tag, pid, line.text());
+                "<%d>%s %s %s[%d]: %s\n".formatted(priority, RFC_3164_TIMESTAMP.format(line.time()), host, tag, pid, line.text());
             case "rfc5424", "rfc5424micro" ->
                 "<%d>1 %s %s %s %d %s - %s\n"
                         .formatted(
@@ -74,7 +74,7 @@ record SyslogFormat(String format, int facility, String host, String tag) {
                                 pid,
                                 tag,
                                 line.text());
-            default -> "<%d>%s %s[%d]: %s\n".formatted(priority, STAMP.format(line.time()), tag, pid, line.text());
+            default -> "<%d>%s %s[%d]: %s\n".formatted(priority, RFC_3164_TIMESTAMP.format(line.time()), tag, pid, line.text());
         };
     }
 }

@@ -25,7 +25,7 @@ import java.util.Optional;
 /// Files that are too large for a document can only be layers. They go into the store while they arrive, so that each
 /// byte is written once. The others wait in one file.
 record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Location> places) {
-    private static final int MOST_LINKS = 8;
+    private static final int LINK_DEPTH_MAX = 8;
 
     /// Where a file is.
     ///
@@ -83,7 +83,7 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Location> pla
     /// Follows links.
     Optional<Location> find(String name) {
         Location place = places.get(FileNames.clean(name));
-        for (int i = 0; place != null && !place.link().isEmpty() && i < MOST_LINKS; i++) {
+        for (int i = 0; place != null && !place.link().isEmpty() && i < LINK_DEPTH_MAX; i++) {
             place = places.get(place.link());
         }
         return Optional.ofNullable(place).filter(file -> file.link().isEmpty());

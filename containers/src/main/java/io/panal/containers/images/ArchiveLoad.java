@@ -35,7 +35,7 @@ import tools.jackson.databind.JsonNode;
 ///
 /// Source: moby's `image/tarexport/load.go`; opencontainers/image-spec, `image-layout.md`.
 public final class ArchiveLoad {
-    private static final int PIECE_BYTES = 1 << 16;
+    private static final int BUFFER_BYTES = 1 << 16;
 
     private final ImageStore store;
     private final ArchiveFiles files;
@@ -120,19 +120,19 @@ public final class ArchiveLoad {
     }
 
     private LoadedImage importWithNewManifest(byte[] configuration, List<String> paths, List<Reference> tags) throws IOException {
-        JsonNode unpacked =
+        JsonNode diffIds =
                 ConfigurationDocument.read(configuration).path("rootfs").path("diff_ids");
-        if (unpacked.size() != paths.size()) {
+        if (diffIds.size() != paths.size()) {
             throw new IOException("invalid manifest, layers length mismatch: expected %d, got %d"
-                    .formatted(paths.size(), unpacked.size()));
+                    .formatted(paths.size(), diffIds.size()));
         }
-        try (ImageImport making = store.beginImport()) {
+        try (ImageImport imageImport = store.beginImport()) {
             List<ImageLayer> layers = new ArrayList<>();
             for (int i = 0; i < paths.size(); i++) {
                 layers.add(
-                        importLayer(making, paths.get(i), Optional.of(unpacked.path(i).asString(""))));
+                        importLayer(imageImport, paths.get(i), Optional.of(diffIds.path(i).asString(""))));
             }
-            return new LoadedImage(making.createImage(layers, configuration, namesToAdd(configuration, tags)), tags);
+            return new LoadedImage(imageImport.createImage(layers, configuration, namesToAdd(configuration, tags)), tags);
         }
     }
 
@@ -162,14 +162,14 @@ public final class ArchiveLoad {
             for (Map.Entry<String, JsonNode> tag : repository.getValue().properties()) {
                 List<Reference> tags = parseTags(List.of(repository.getKey() + ":" + tag.getKey()));
                 LayerChain chain = LayerChain.read(files, tag.getValue().asString(""));
-                try (ImageImport making = store.beginImport()) {
+                try (ImageImport imageImport = store.beginImport()) {
                     List<ImageLayer> layers = new ArrayList<>();
                     for (String path : chain.paths()) {
-                        layers.add(importLayer(making, path, Optional.empty()));
+                        layers.add(importLayer(imageImport, path, Optional.empty()));
                     }
                     byte[] configuration = chain.configuration(layers);
                     List<String> names = namesToAdd(configuration, tags);
-                    all.add(new LoadedImage(making.createImage(layers, configuration, names), tags));
+                    all.add(new LoadedImage(imageImport.createImage(layers, configuration, names), tags));
                 }
             }
         }
@@ -216,15 +216,15 @@ public final class ArchiveLoad {
         return names;
     }
 
-    private ImageLayer importLayer(ImageImport making, String path, Optional<String> unpacked) throws IOException {
+    private ImageLayer importLayer(ImageImport imageImport, String path, Optional<String> diffId) throws IOException {
         ArchiveFiles.Location place = files.require(path);
         if (place.stored().isPresent()) {
             ImageLayer stored = place.stored().get();
             return new ImageLayer(
-                    stored.mediaType(), stored.digest(), unpacked.orElse(stored.digest()), stored.sizeBytes());
+                    stored.mediaType(), stored.digest(), diffId.orElse(stored.digest()), stored.sizeBytes());
         }
         try (InputStream in = files.open(place)) {
-            return making.addLayer(in, place.sizeBytes(), unpacked);
+            return imageImport.addLayer(in, place.sizeBytes(), diffId);
         }
     }
 
@@ -236,9 +236,9 @@ public final class ArchiveLoad {
         return count;
     }
 
-    private void importBlob(ImageImport making, ArchiveFiles.Location place, String digest) throws IOException {
-        byte[] piece = new byte[PIECE_BYTES];
-        try (ContentWriter writer = making.write(digest, place.sizeBytes());
+    private void importBlob(ImageImport imageImport, ArchiveFiles.Location place, String digest) throws IOException {
+        byte[] piece = new byte[BUFFER_BYTES];
+        try (ContentWriter writer = imageImport.write(digest, place.sizeBytes());
                 InputStream in = files.open(place)) {
             if (!writer.isFinished()) {
                 in.skipNBytes(writer.offset());
@@ -272,19 +272,19 @@ public final class ArchiveLoad {
         String manifest = image.manifest().descriptor().digest().toString();
         List<String> names = namesToAdd(
                 tags, Optional.of(image.digest()), stored -> stored.digest().equals(root));
-        try (ImageImport making = store.beginImport()) {
+        try (ImageImport imageImport = store.beginImport()) {
             for (Descriptor layer : image.manifest().layers()) {
                 importBlob(
-                        making,
+                        imageImport,
                         files.require(LayoutImage.blobPath(layer.digest())),
                         layer.digest().toString());
             }
             Digest configuration = image.manifest().config().digest();
-            making.write(configuration.toString(), files.readDocument(LayoutImage.blobPath(configuration)));
-            making.write(manifest, image.manifest().bytes().toArray());
-            making.write(root, image.root().bytes().toArray());
+            imageImport.write(configuration.toString(), files.readDocument(LayoutImage.blobPath(configuration)));
+            imageImport.write(manifest, image.manifest().bytes().toArray());
+            imageImport.write(root, image.root().bytes().toArray());
             return new LoadedImage(
-                    making.complete(names, root, image.root().descriptor().mediaType(), manifest), tags);
+                    imageImport.complete(names, root, image.root().descriptor().mediaType(), manifest), tags);
         }
     }
 }

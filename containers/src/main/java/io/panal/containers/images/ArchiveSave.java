@@ -36,9 +36,9 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ArchiveSave {
     private final ImageStore store;
     private final TarWriter tar;
-    private final Set<String> written = new HashSet<>();
+    private final Set<String> writtenDigests = new HashSet<>();
     private final ArrayNode manifests = JsonMapper.shared().createArrayNode();
-    private final ArrayNode list = JsonMapper.shared().createArrayNode();
+    private final ArrayNode dockerManifest = JsonMapper.shared().createArrayNode();
     private final ObjectNode repositories = JsonMapper.shared().createObjectNode();
 
     private ArchiveSave(ImageStore store, TarWriter tar) {
@@ -160,7 +160,7 @@ public final class ArchiveSave {
 
     /// Adds the image to `manifest.json`, which older programs read.
     private void addToDockerManifest(TaggedImage tagged, List<ImageLayer> layers) {
-        ObjectNode one = list.addObject();
+        ObjectNode one = dockerManifest.addObject();
         one.put("Config", blobPath(tagged.image().configuration().id()));
         if (tagged.tags().isEmpty()) {
             one.putNull("RepoTags");
@@ -178,7 +178,7 @@ public final class ArchiveSave {
     }
 
     private void writeBlobOnce(String digest, byte[] content, Instant modified) throws IOException {
-        if (written.add(digest)) {
+        if (writtenDigests.add(digest)) {
             tar.add(
                     TarEntry.file(blobPath(digest), 0644, TarEntry.Owner.ROOT, modified, content.length),
                     new ByteArrayInputStream(content));
@@ -195,7 +195,7 @@ public final class ArchiveSave {
         ImageLayer plain = zipped
                 ? new ImageLayer(MediaType.OCI_LAYER, layer.unpacked(), layer.unpacked(), size)
                 : new ImageLayer(compression.mediaType(), layer.digest(), layer.unpacked(), size);
-        if (written.add(plain.digest())) {
+        if (writtenDigests.add(plain.digest())) {
             try (InputStream in = open(layer, zipped)) {
                 writeFile(blobPath(plain.digest()), size, in);
             }
@@ -241,7 +241,7 @@ public final class ArchiveSave {
 
     private void finish() throws IOException {
         writeIndex();
-        writeFile("manifest.json", JsonMapper.shared().writeValueAsBytes(list));
+        writeFile("manifest.json", JsonMapper.shared().writeValueAsBytes(dockerManifest));
         writeFile("oci-layout", "{\"imageLayoutVersion\": \"1.0.0\"}".getBytes(StandardCharsets.UTF_8));
         if (!repositories.isEmpty()) {
             writeFile("repositories", JsonMapper.shared().writeValueAsBytes(repositories));

@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// @param hasDockerTypes whether its documents have Docker's media types instead of OCI's
 public record ImageForm(LayerCompression packing, List<Annotation> annotations, boolean hasDockerTypes) {
-    public static final ImageForm USUAL = new ImageForm(LayerCompression.USUAL, List.of(), false);
+    public static final ImageForm DEFAULT = new ImageForm(LayerCompression.DEFAULT, List.of(), false);
 
     public ImageForm {
         annotations = List.copyOf(annotations);
@@ -41,14 +41,14 @@ public record ImageForm(LayerCompression packing, List<Annotation> annotations, 
         Map<String, String> chosen = new TreeMap<>();
         for (Optional<Platform> requested : List.of(Optional.<Platform>empty(), platform)) {
             annotations.stream()
-                    .filter(each -> each.place() == place && each.platform().equals(requested))
-                    .forEach(each -> chosen.put(each.name(), each.value()));
+                    .filter(annotation -> annotation.place() == place && annotation.platform().equals(requested))
+                    .forEach(annotation -> chosen.put(annotation.name(), annotation.value()));
         }
         return chosen;
     }
 
     public boolean annotates(AnnotationTarget place) {
-        return annotations.stream().anyMatch(each -> each.place() == place);
+        return annotations.stream().anyMatch(annotation -> annotation.place() == place);
     }
 
     /// Stores images in this form.
@@ -57,17 +57,17 @@ public record ImageForm(LayerCompression packing, List<Annotation> annotations, 
     /// @param isIndexed whether an index lists them; otherwise there must be only one
     public StoredImage store(ImageStore store, Map<Platform, StoredImage> images, boolean isIndexed, String name)
             throws IOException {
-        try (ImageImport making = store.beginImport()) {
+        try (ImageImport imageImport = store.beginImport()) {
             List<StoredImage> members = new ArrayList<>();
             for (var image : images.entrySet()) {
-                members.add(making.createImage(
-                        packing.convertLayers(store, making, image.getValue()),
+                members.add(imageImport.createImage(
+                        packing.convertLayers(store, imageImport, image.getValue()),
                         store.readConfigurationJson(image.getValue()),
                         isIndexed ? List.of() : List.of(name),
                         manifest -> applyToManifest(manifest, image.getKey())));
             }
             return isIndexed
-                    ? making.createIndex(members, List.of(name), index -> applyToIndex(index, List.copyOf(images.keySet())))
+                    ? imageImport.createIndex(members, List.of(name), index -> applyToIndex(index, List.copyOf(images.keySet())))
                     : members.getFirst();
         }
     }

@@ -25,31 +25,31 @@ import java.util.zip.GZIPOutputStream;
 /// @param isForced whether layers that have another compression are converted too
 public record LayerCompression(Compression compression, Optional<Integer> level, boolean isForced) {
     /// What registries expect.
-    public static final LayerCompression USUAL = new LayerCompression(Compression.GZIP, Optional.empty(), false);
+    public static final LayerCompression DEFAULT = new LayerCompression(Compression.GZIP, Optional.empty(), false);
 
-    private static final int PIECE_BYTES = 1 << 18;
-    private static final int USUAL_ZSTD_LEVEL = 3;
+    private static final int BUFFER_BYTES = 1 << 18;
+    private static final int DEFAULT_ZSTD_LEVEL = 3;
     /// Higher levels need hundreds of megabytes, also to unpack.
-    private static final int LAST_ZSTD_LEVEL = 19;
+    private static final int ZSTD_LEVEL_MAX = 19;
 
     /// Adds the layers that need another compression.
     ///
     /// @return all layers, lowest first
-    List<ImageLayer> convertLayers(ImageStore store, ImageImport making, StoredImage image) throws IOException {
+    List<ImageLayer> convertLayers(ImageStore store, ImageImport imageImport, StoredImage image) throws IOException {
         List<ImageLayer> packed = new ArrayList<>();
         for (ImageLayer layer : store.layers(image)) {
             Compression stored = store.compression(layer.digest());
             boolean stays = stored == compression || (stored != Compression.NONE && !isForced);
-            packed.add(stays ? layer : recompress(store, making, layer, stored));
+            packed.add(stays ? layer : recompress(store, imageImport, layer, stored));
         }
         return packed;
     }
 
-    private ImageLayer recompress(ImageStore store, ImageImport making, ImageLayer layer, Compression stored)
+    private ImageLayer recompress(ImageStore store, ImageImport imageImport, ImageLayer layer, Compression stored)
             throws IOException {
         try (InputStream blob = store.open(layer.digest(), 0);
                 InputStream archive = stored == Compression.NONE ? blob : PlainArchive.of(blob)) {
-            ImageLayer packed = making.addLayer(out -> {
+            ImageLayer packed = imageImport.addLayer(out -> {
                 switch (compression) {
                     case NONE -> archive.transferTo(out);
                     case GZIP -> gzip(archive, out);
@@ -70,7 +70,7 @@ public record LayerCompression(Compression compression, Optional<Integer> level,
     private void gzip(InputStream archive, OutputStream out) throws IOException {
         int chosen = Math.clamp(
                 level.orElse(Deflater.DEFAULT_COMPRESSION), Deflater.DEFAULT_COMPRESSION, Deflater.BEST_COMPRESSION);
-        var gzip = new GZIPOutputStream(out, PIECE_BYTES) {
+        var gzip = new GZIPOutputStream(out, BUFFER_BYTES) {
             {
                 def.setLevel(chosen);
             }
@@ -105,7 +105,7 @@ public record LayerCompression(Compression compression, Optional<Integer> level,
     }
 
     private Process startZstd() throws IOException {
-        int chosen = Math.clamp(level.orElse(USUAL_ZSTD_LEVEL), 1, LAST_ZSTD_LEVEL);
+        int chosen = Math.clamp(level.orElse(DEFAULT_ZSTD_LEVEL), 1, ZSTD_LEVEL_MAX);
         try {
             return new ProcessBuilder("zstd", "-" + chosen, "-c")
                     .redirectError(ProcessBuilder.Redirect.DISCARD)

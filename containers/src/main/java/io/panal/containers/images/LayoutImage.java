@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 /// @param name its full name in the layout, if it has one
 /// @param root what its digest names: the manifest, or the index that lists it
 record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest) {
-    private static final List<String> IMAGE_CONFIGURATIONS =
+    private static final List<String> IMAGE_CONFIG_MEDIA_TYPES =
             List.of(MediaType.OCI_CONFIG, MediaType.DOCKER_CONFIG, "application/octet-stream", "");
     /// Matches the tag of an index that lists an image's referrers (OCI distribution, "Referrers Tag Schema").
     private static final Pattern REFERRERS_TAG = Pattern.compile("(?:^|:)sha256-[0-9a-f]{64}$");
@@ -42,7 +42,7 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
         return switch (read(files, entry)) {
             // Signatures of cosign and attestations have the configuration of an image, and JSON as layers.
             case Manifest.Image image ->
-                !IMAGE_CONFIGURATIONS.contains(image.config().mediaType())
+                !IMAGE_CONFIG_MEDIA_TYPES.contains(image.config().mediaType())
                         || image.layers().stream()
                                 .anyMatch(layer -> layer.mediaType().endsWith("json"));
             case Manifest.Index index ->

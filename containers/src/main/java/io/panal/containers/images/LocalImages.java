@@ -35,14 +35,14 @@ import java.util.function.Consumer;
 /// Names in the store are complete: `docker.io/library/nginx:1.27`, `docker.io/library/nginx@sha256:...`.
 public final class LocalImages {
     private static final System.Logger LOG = System.getLogger(LocalImages.class.getName());
-    private static final String LOADED = "if you have loaded this image, its archive did not contain that digest, as "
+    private static final String LOADED_IMAGE_ADVICE = "if you have loaded this image, its archive did not contain that digest, as "
             + "those of Docker's classic store never do: give the image a tag, and name it without the digest";
 
     private final ImageStore store;
     private final StoreSink sink;
     private final Puller puller;
     private final Pusher pusher;
-    private final ReentrantLock pullingAside = new ReentrantLock();
+    private final ReentrantLock pullAsLock = new ReentrantLock();
 
     /// @param substitutes builds well-known images if no registry answers
     public LocalImages(ImageStore store, RegistryClient client, Substitutes substitutes) {
@@ -87,7 +87,7 @@ public final class LocalImages {
         try (StoreSink.Hold _ = sink.hold()) {
             pulled = puller.pull(order, origin, progress);
         } catch (RegistryException failure) {
-            throw mayBeLoaded(name) ? failure.withAdvice(LOADED) : failure;
+            throw mayBeLoaded(name) ? failure.withAdvice(LOADED_IMAGE_ADVICE) : failure;
         }
         LOG.log(
                 INFO,
@@ -108,11 +108,11 @@ public final class LocalImages {
     /// The descriptor of a stored image for a registry: its manifest, or the index that contains it.
     public Descriptor descriptor(StoredImage image) throws IOException {
         byte[] document = store.readAll(image.digest());
-        String said = Codec.JSON.parse(document).path("mediaType").asString("");
+        String declaredType = Codec.JSON.parse(document).path("mediaType").asString("");
         boolean index = new String(document, StandardCharsets.UTF_8).contains("\"manifests\"");
         String fallback = index ? MediaType.OCI_INDEX : MediaType.OCI_MANIFEST;
         try {
-            return new Descriptor(said.isEmpty() ? fallback : said, Digest.parse(image.digest()), document.length);
+            return new Descriptor(declaredType.isEmpty() ? fallback : declaredType, Digest.parse(image.digest()), document.length);
         } catch (InvalidReferenceException broken) {
             throw new IOException("the image's digest is unreadable: " + image.digest(), broken);
         }
@@ -148,15 +148,15 @@ public final class LocalImages {
     /// Returns the image in the form that registries expect. It takes over the name, because services are pinned
     /// to the digest in the registry. The former image stays available by its digest.
     private StoredImage compressForPush(Reference name, StoredImage image) throws IOException {
-        try (ImageImport making = store.beginImport()) {
-            List<ImageLayer> packed = LayerCompression.USUAL.convertLayers(store, making, image);
+        try (ImageImport imageImport = store.beginImport()) {
+            List<ImageLayer> packed = LayerCompression.DEFAULT.convertLayers(store, imageImport, image);
             if (packed.equals(store.layers(image))) {
                 return image;
             }
             String previous = image.digest().substring(image.digest().indexOf(':') + 1);
             store.tag(image.names().getFirst(), ImageStore.UNNAMED + previous);
             byte[] configuration = store.readConfigurationJson(image);
-            return making.createImage(packed, configuration, List.of(name.storeName()));
+            return imageImport.createImage(packed, configuration, List.of(name.storeName()));
         }
     }
 
@@ -164,12 +164,12 @@ public final class LocalImages {
     ///
     /// @param images the first is the one that runs here
     public StoredImage createMultiPlatformImage(List<StoredImage> images, String name) throws IOException {
-        try (ImageImport making = store.beginImport()) {
+        try (ImageImport imageImport = store.beginImport()) {
             List<StoredImage> members = new ArrayList<>();
             for (StoredImage image : images) {
-                members.add(making.createImage(store.layers(image), store.readConfigurationJson(image), List.of()));
+                members.add(imageImport.createImage(store.layers(image), store.readConfigurationJson(image), List.of()));
             }
-            return making.createIndex(members, List.of(name), _ -> {});
+            return imageImport.createIndex(members, List.of(name), _ -> {});
         }
     }
 
@@ -182,7 +182,7 @@ public final class LocalImages {
         } catch (InvalidReferenceException invalid) {
             throw new IOException(invalid.getMessage(), invalid);
         }
-        try (var _ = HeldLock.lockInterruptibly(pullingAside)) {
+        try (var _ = HeldLock.lockInterruptibly(pullAsLock)) {
             boolean isNew = !store.has(exact.storeName());
             PulledImage _ = pull(new Puller.Order(exact, order.credentials(), order.platform()), progress);
             store.tag(exact.storeName(), name);

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// All present pulls share one lease, which protects blobs that no image refers to yet.
 final class StoreSink implements ContentSink {
     private final ImageStore store;
-    private @Nullable ImageImport shared;
-    private int users;
+    private @Nullable ImageImport sharedLease;
+    private int leaseReferenceCount;
 
     StoreSink(ImageStore store) {
         this.store = store;
@@ -45,20 +45,20 @@ final class StoreSink implements ContentSink {
     }
 
     private synchronized ImageImport acquireLease() throws ContainersException {
-        ImageImport lease = shared;
+        ImageImport lease = sharedLease;
         if (lease == null) {
             lease = store.beginImport();
-            shared = lease;
+            sharedLease = lease;
         }
-        users++;
+        leaseReferenceCount++;
         return lease;
     }
 
     private synchronized void releaseLease() throws ContainersException {
-        users--;
-        if (users == 0 && shared != null) {
-            shared.close();
-            shared = null;
+        leaseReferenceCount--;
+        if (leaseReferenceCount == 0 && sharedLease != null) {
+            sharedLease.close();
+            sharedLease = null;
         }
     }
 

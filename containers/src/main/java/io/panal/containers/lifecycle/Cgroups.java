@@ -14,7 +14,7 @@ public final class Cgroups {
     private static final Path ROOT = Path.of("/sys/fs/cgroup");
 
     /// The group for the processes that [#prepareParent] moves.
-    private static final String OURS = "panal.daemon";
+    private static final String DAEMON_CGROUP = "panal.daemon";
 
     private static final List<String> CONTROLLERS = List.of("cpu", "cpuset", "memory", "pids", "io");
 
@@ -29,7 +29,7 @@ public final class Cgroups {
         if (!host.unified() || !Files.exists(ROOT.resolve("cgroup.type"))) {
             return;
         }
-        var ours = ROOT.resolve(OURS);
+        var ours = ROOT.resolve(DAEMON_CGROUP);
         Files.createDirectories(ours);
         for (var pid : Files.readAllLines(ROOT.resolve("cgroup.procs"))) {
             move(pid, ours);

@@ -20,12 +20,12 @@ public final class CommandExit {
 
     /// runc says why only in words, and this is the one place that reads them.
     ///
-    /// @param otherwise the code if the failure has another reason than the command
-    public static int of(ContainersException failed, int otherwise) {
-        String reason = failed.text();
+    /// @param defaultCode the code if the failure has another reason than the command
+    public static int of(ContainersException failure, int defaultCode) {
+        String reason = failure.text();
         if (reason.contains("executable file not found") || reason.contains("no such file or directory")) {
             return NOT_FOUND;
         }
-        return reason.contains("permission denied") || reason.contains("is a directory") ? CANNOT_RUN : otherwise;
+        return reason.contains("permission denied") || reason.contains("is a directory") ? CANNOT_RUN : defaultCode;
     }
 }

@@ -174,7 +174,7 @@ final class ContainerCreator {
             throw ContainersException.invalid(
                     "no init program on this host; install one, on Debian: apt-get install tini");
         }
-        return Stream.concat(Stream.of(InitProgram.INSIDE, "--"), arguments.stream())
+        return Stream.concat(Stream.of(InitProgram.CONTAINER_PATH, "--"), arguments.stream())
                 .toList();
     }
 }

@@ -29,9 +29,9 @@ public final class ContainerHooks {
         return task.plan().origin().task().map(Owner.OfTask::hooks).orElse(Hooks.NONE);
     }
 
-    public static ContainersException hookFailure(String turn, Hook hook, int code, String said) {
+    public static ContainersException hookFailure(String phase, Hook hook, int code, String output) {
         return ContainersException.failure("%s command \"%s\" ended with exit code %d%s"
-                .formatted(turn, String.join(" ", hook.command()), code, said.isEmpty() ? "" : ": " + said));
+                .formatted(phase, String.join(" ", hook.command()), code, output.isEmpty() ? "" : ": " + output));
     }
 
     /// Runs each `post_start` hook to its end in the task's container, as long as that runs.
@@ -46,7 +46,7 @@ public final class ContainerHooks {
         }
     }
 
-    private void runHook(String turn, String id, Hook hook) throws IOException, InterruptedException {
+    private void runHook(String phase, String id, Hook hook) throws IOException, InterruptedException {
         Execution execution;
         try {
             execution = containers.exec(id, plan(hook));
@@ -56,14 +56,14 @@ public final class ContainerHooks {
             }
             return;
         }
-        var said = new StringBuilder();
+        var lastOutput = new StringBuilder();
         execution.forward((_, bytes) -> {
-            said.setLength(0);
-            said.append(new String(bytes, StandardCharsets.UTF_8));
+            lastOutput.setLength(0);
+            lastOutput.append(new String(bytes, StandardCharsets.UTF_8));
         });
         int code = execution.await();
         if (code != 0 && isRunning(id)) {
-            throw hookFailure(turn, hook, code, said.toString().strip().replaceFirst("(?s)^.*\n", ""));
+            throw hookFailure(phase, hook, code, lastOutput.toString().strip().replaceFirst("(?s)^.*\n", ""));
         }
     }
 

@@ -40,21 +40,21 @@ import java.util.stream.Stream;
 final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(15);
     /// A grace period this long counts as none; the longest that a client can send overflow a time.
-    private static final Duration LONGEST_GRACE = Duration.ofDays(36_500);
+    private static final Duration INFINITE_GRACE = Duration.ofDays(36_500);
 
-    private static final Duration FIRST_DELAY = Duration.ofMillis(100);
-    private static final Duration LONGEST_DELAY = Duration.ofMinutes(1);
+    private static final Duration RESTART_DELAY_MIN = Duration.ofMillis(100);
+    private static final Duration RESTART_DELAY_MAX = Duration.ofMinutes(1);
     /// After a run of this length the delays of restarts begin anew.
     private static final Duration STABLE_RUN = Duration.ofSeconds(10);
 
-    private static final String UNFINISHED = "the daemon ended while it started the container";
+    private static final String INTERRUPTED_START_MESSAGE = "the daemon ended while it started the container";
     private static final Outcome DONE = new Done(true);
     private static final Outcome UNCHANGED = new Done(false);
 
     private final String id;
     /// The requests without an answer, by ticket. Between actions these are only waits, and requests that wait for
     /// the end of the process.
-    private final Map<Long, LifeRequest> open = new LinkedHashMap<>();
+    private final Map<Long, LifeRequest> pendingRequests = new LinkedHashMap<>();
 
     private final List<LifeEffect> effects = new ArrayList<>();
 
@@ -63,12 +63,12 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     private boolean isSupervised;
     private boolean isRemoved;
     /// The delay before the last restart; zero before the first.
-    private Duration delay = Duration.ZERO;
+    private Duration restartDelay = Duration.ZERO;
 
     private Optional<Instant> restartAt = Optional.empty();
     private Optional<Instant> killAt = Optional.empty();
     /// When the requests that wait for a killed process fail.
-    private Optional<Instant> giveUpAt = Optional.empty();
+    private Optional<Instant> killDeadline = Optional.empty();
 
     /// @param stored what an earlier daemon has stored, or [LifeRecord#NEW]
     ContainerLife(String id, LifeRecord stored) {
@@ -79,8 +79,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     @Override
     public List<LifeEffect> on(LifeEvent event, Instant now) {
         switch (event) {
-            case LifeEvent.RequestReceived asked -> onRequest(asked, now);
-            case LifeEvent.Withdrawn(long ticket) -> open.remove(ticket);
+            case LifeEvent.RequestReceived requestEvent -> onRequest(requestEvent, now);
+            case LifeEvent.Withdrawn(long ticket) -> pendingRequests.remove(ticket);
             case LifeEvent.ProcessEnded(int pid, LifeEvent.ProcessExit end) -> {
                 if (record.state() instanceof Running running && running.pid() == pid) {
                     onProcessExited(running, end, now);
@@ -109,28 +109,28 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
 
     @Override
     public Optional<Instant> wakeAt() {
-        return Stream.of(restartAt, killAt, giveUpAt).flatMap(Optional::stream).min(Comparator.naturalOrder());
+        return Stream.of(restartAt, killAt, killDeadline).flatMap(Optional::stream).min(Comparator.naturalOrder());
     }
 
-    private void onRequest(LifeEvent.RequestReceived asked, Instant now) {
-        long ticket = asked.ticket();
-        Optional<Outcome> atOnce = immediateOutcome(asked.request());
+    private void onRequest(LifeEvent.RequestReceived event, Instant now) {
+        long ticket = event.ticket();
+        Optional<Outcome> atOnce = immediateOutcome(event.request());
         if (atOnce.isPresent()) {
             effects.add(new LifeEffect.Respond(ticket, atOnce.get()));
             return;
         }
-        open.put(ticket, asked.request());
-        switch (asked.request()) {
+        pendingRequests.put(ticket, event.request());
+        switch (event.request()) {
             case Start _ -> startManually();
-            case Stop(int signal, Duration grace) -> stop(signal, grace, asked.at(), now);
+            case Stop(int signal, Duration grace) -> stop(signal, grace, event.at(), now);
             case Restart(int signal, Duration grace) -> terminate(signal, grace, now);
             case EndWithHost(int signal, Duration grace) -> {
                 stopSupervision();
                 terminate(signal, grace, now);
             }
             case Kill(int signal, boolean stops) when !stops -> effects.add(new LifeEffect.Signal(signal, false));
-            case Kill(int signal, boolean _) -> stop(signal, Duration.ofSeconds(-1), asked.at(), now);
-            case Remove _ -> stop(Signals.KILL, Duration.ZERO, asked.at(), now);
+            case Kill(int signal, boolean _) -> stop(signal, Duration.ofSeconds(-1), event.at(), now);
+            case Remove _ -> stop(Signals.KILL, Duration.ZERO, event.at(), now);
             case Pause _ -> effects.add(new LifeEffect.Freeze());
             case Unpause _ -> effects.add(new LifeEffect.Thaw());
             case Check _ -> effects.add(new LifeEffect.InspectTask());
@@ -171,12 +171,12 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         };
     }
 
-    /// @param otherwise the answer to a request that the removal does not meet
-    private Outcome outcomeAfterRemoval(LifeRequest request, Outcome otherwise) {
+    /// @param defaultOutcome the answer to a request that the removal does not meet
+    private Outcome outcomeAfterRemoval(LifeRequest request, Outcome defaultOutcome) {
         return switch (request) {
             case Wait _ -> exitCode();
             case Remove _, Check _ -> DONE;
-            case Start _, Stop _, Restart _, EndWithHost _, Kill _, Pause _, Unpause _ -> otherwise;
+            case Start _, Stop _, Restart _, EndWithHost _, Kill _, Pause _, Unpause _ -> defaultOutcome;
         };
     }
 
@@ -204,8 +204,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
             return;
         }
         if (signal == Signals.KILL) {
-            giveUpAt = earlier(giveUpAt, now.plus(KILL_TIMEOUT));
-        } else if (!grace.isNegative() && grace.compareTo(LONGEST_GRACE) < 0) {
+            killDeadline = earlier(killDeadline, now.plus(KILL_TIMEOUT));
+        } else if (!grace.isNegative() && grace.compareTo(INFINITE_GRACE) < 0) {
             killAt = earlier(killAt, now.plus(grace));
         }
         effects.add(new LifeEffect.Signal(signal, true));
@@ -215,7 +215,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         if (isDue(restartAt, now)) {
             restartAt = Optional.empty();
             effects.add(new LifeEffect.CreateTask(true));
-        } else if (isDue(giveUpAt, now)) {
+        } else if (isDue(killDeadline, now)) {
             failStopRequests(ContainersException.failure(
                     "container %s did not end within %d s of being killed".formatted(id, KILL_TIMEOUT.toSeconds())));
         } else if (isDue(killAt, now)) {
@@ -227,13 +227,13 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     /// Refuses the requests that wait for the end of the process.
     private void failStopRequests(IOException reason) {
         killAt = Optional.empty();
-        giveUpAt = Optional.empty();
+        killDeadline = Optional.empty();
         respond(request -> !(request instanceof Wait), new Refused(reason));
     }
 
     private void onProcessExited(Running running, LifeEvent.ProcessExit end, Instant now) {
         if (Duration.between(running.startedAt(), end.at()).compareTo(STABLE_RUN) >= 0) {
-            delay = Duration.ZERO;
+            restartDelay = Duration.ZERO;
         }
         var exited = new Exited(
                 running.startedAt(),
@@ -251,7 +251,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
 
     private void leaveRunning(ContainerState next, Instant now) {
         killAt = Optional.empty();
-        giveUpAt = Optional.empty();
+        killDeadline = Optional.empty();
         effects.add(new LifeEffect.Release());
         store(hasPendingRequest(Restart.class) ? record.withState(next) : scheduleRestartIfDesired(record.withState(next), now));
     }
@@ -278,9 +278,9 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         if (!isSupervised || !isRestartDesired(ended)) {
             return ended.withoutPendingRestart();
         }
-        Duration doubled = delay.isZero() ? FIRST_DELAY : delay.multipliedBy(2);
-        delay = doubled.compareTo(LONGEST_DELAY) > 0 ? LONGEST_DELAY : doubled;
-        restartAt = Optional.of(now.plus(delay));
+        Duration doubled = restartDelay.isZero() ? RESTART_DELAY_MIN : restartDelay.multipliedBy(2);
+        restartDelay = doubled.compareTo(RESTART_DELAY_MAX) > 0 ? RESTART_DELAY_MAX : doubled;
+        restartAt = Optional.of(now.plus(restartDelay));
         return ended.withRestarts(new RestartCount(count + 1, true));
     }
 
@@ -304,13 +304,13 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
 
     /// A user's start. As in Docker, it resets the count and the delay of restarts.
     private void startManually() {
-        delay = Duration.ZERO;
+        restartDelay = Duration.ZERO;
         store(record.withRestarts(RestartCount.NONE));
         effects.add(new LifeEffect.CreateTask(false));
     }
 
-    private void startSupervision(LifePolicy known, Instant now) {
-        policy = known;
+    private void startSupervision(LifePolicy currentPolicy, Instant now) {
+        policy = currentPolicy;
         isSupervised = true;
         if (isRemoved || record.state().isRunning()) {
             return;
@@ -393,9 +393,9 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
 
     /// Unlike Docker, repeats a failed restart: the port may be free and containerd back at the next attempt.
     private void onStartFailed(IOException reason, Instant now) {
-        String words = String.valueOf(reason.getMessage());
-        int code = CommandExit.of(ContainersException.failure(words), CommandExit.NOT_STARTED);
-        LifeRecord next = record.withState(stateAfterFailedStart(code, words));
+        String message = String.valueOf(reason.getMessage());
+        int code = CommandExit.of(ContainersException.failure(message), CommandExit.NOT_STARTED);
+        LifeRecord next = record.withState(stateAfterFailedStart(code, message));
         effects.add(new LifeEffect.Release());
         // StartTask may have stored its record, so this one is stored even if it is the same as before.
         record = record.restarts().pending() ? scheduleRestartIfDesired(next, now) : next;
@@ -411,8 +411,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     /// A container that has run before remains an ended one, so that a later daemon applies its policy.
-    private ContainerState stateAfterFailedStart(int code, String words) {
-        return record.state() instanceof Exited exited ? exited.withFailedStart(code, words) : new Created(code, words);
+    private ContainerState stateAfterFailedStart(int code, String message) {
+        return record.state() instanceof Exited exited ? exited.withFailedStart(code, message) : new Created(code, message);
     }
 
     private void onPauseChanged(boolean paused, ContainerEvent event) {
@@ -426,7 +426,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     private void onContainerDeleted() {
         isRemoved = true;
         boolean removesVolumes = policy.autoRemoved()
-                || open.values().stream()
+                || pendingRequests.values().stream()
                         .anyMatch(request -> request instanceof Remove remove && remove.removesVolumes());
         if (removesVolumes) {
             effects.add(new LifeEffect.DeleteVolumes());
@@ -436,8 +436,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     private void respondAfterRemoval() {
-        open.forEach((ticket, request) -> effects.add(new LifeEffect.Respond(ticket, outcomeAfterRemoval(request, DONE))));
-        open.clear();
+        pendingRequests.forEach((ticket, request) -> effects.add(new LifeEffect.Respond(ticket, outcomeAfterRemoval(request, DONE))));
+        pendingRequests.clear();
     }
 
     private void onFoundRunning(LifeEvent.FoundRunning found) {
@@ -471,8 +471,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
         int code = CommandExit.NOT_STARTED;
         var exited =
-                new Exited(running.startedAt(), at, code, false, record.stopAsked(), Optional.of(UNFINISHED), false);
-        leaveRunning(record.ranBefore() ? exited : new Created(code, UNFINISHED), now);
+                new Exited(running.startedAt(), at, code, false, record.stopAsked(), Optional.of(INTERRUPTED_START_MESSAGE), false);
+        leaveRunning(record.ranBefore() ? exited : new Created(code, INTERRUPTED_START_MESSAGE), now);
         cleanUp(true);
     }
 
@@ -484,7 +484,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     private void respond(Predicate<LifeRequest> which, Outcome outcome) {
-        for (var requests = open.entrySet().iterator(); requests.hasNext(); ) {
+        for (var requests = pendingRequests.entrySet().iterator(); requests.hasNext(); ) {
             var request = requests.next();
             if (which.test(request.getValue())) {
                 effects.add(new LifeEffect.Respond(request.getKey(), outcome));
@@ -494,7 +494,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     private boolean hasPendingRequest(Class<? extends LifeRequest> kind) {
-        return open.values().stream().anyMatch(kind::isInstance);
+        return pendingRequests.values().stream().anyMatch(kind::isInstance);
     }
 
     private boolean isPaused() {

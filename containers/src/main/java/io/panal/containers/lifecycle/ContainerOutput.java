@@ -29,9 +29,9 @@ final class ContainerOutput {
     private final LogPlan plan;
     private final Forwarders forwarders;
     private final LogFile log;
-    private final List<OutputBuffer> taps = new CopyOnWriteArrayList<>();
+    private final List<OutputBuffer> clientBuffers = new CopyOnWriteArrayList<>();
     /// Whether the last write to the log failed. Only the pump's thread uses it.
-    private boolean losing;
+    private boolean isLosingLines;
 
     private final List<Source> sources = new CopyOnWriteArrayList<>();
 
@@ -66,7 +66,7 @@ final class ContainerOutput {
             @Override
             public boolean onBytes(byte[] bytes, int length) throws IOException {
                 boolean more = true;
-                for (var tap : taps) {
+                for (var tap : clientBuffers) {
                     more &= tap.offer(stream, bytes, length);
                 }
                 appendToLog(stream, bytes, length);
@@ -84,12 +84,12 @@ final class ContainerOutput {
     private void appendToLog(LogStream stream, byte[] bytes, int length) {
         try {
             log.append(stream, bytes, length);
-            losing = false;
+            isLosingLines = false;
         } catch (IOException full) {
-            if (!losing) {
+            if (!isLosingLines) {
                 LOG.log(Level.WARNING, () -> "cannot write log, lines are lost id=%s reason=%s".formatted(id, full));
             }
-            losing = true;
+            isLosingLines = true;
         }
     }
 
@@ -100,7 +100,7 @@ final class ContainerOutput {
     /// Call this when the process has ended. Reads the rest from the pipes, closes the log and detaches all
     /// clients.
     void finish() {
-        taps.forEach(OutputBuffer::drain);
+        clientBuffers.forEach(OutputBuffer::drain);
         sources.forEach(Source::poll);
         try {
             for (var source : sources) {
@@ -123,20 +123,20 @@ final class ContainerOutput {
 
     private void detachAllClients() {
         // A client that attaches in this moment stays for the next run.
-        var present = List.copyOf(taps);
-        taps.removeAll(present);
+        var present = List.copyOf(clientBuffers);
+        clientBuffers.removeAll(present);
         present.forEach(OutputBuffer::end);
     }
 
     /// Attaches a client, which receives the output from now on, until the process ends or [#detach].
     OutputBuffer attach() {
         var tap = new OutputBuffer(() -> sources.forEach(Source::resume));
-        taps.add(tap);
+        clientBuffers.add(tap);
         return tap;
     }
 
     void detach(OutputBuffer tap) {
-        taps.remove(tap);
+        clientBuffers.remove(tap);
         tap.discard();
     }
 

@@ -74,7 +74,7 @@ final class ContainerRecords {
             .build();
 
     /// Refuses a record that lacks a part.
-    private static final ObjectReader WHOLE =
+    private static final ObjectReader STRICT_READER =
             JSON.readerFor(StoredPlan.class).with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
     /// The content of the extension.
@@ -87,11 +87,11 @@ final class ContainerRecords {
         void accept(LoadedRecord found) throws IOException;
     }
 
-    private static final int KEPT_PROCESSES = 256;
-    private static final int KEPT_SPECIFICATION_BYTES = 32 << 10;
+    private static final int CACHED_PROCESSES_MAX = 256;
+    private static final int CACHED_SPECIFICATION_BYTES_MAX = 32 << 10;
 
     /// A process changes only while its container does not run, and is read only while it does.
-    private final Map<String, JsonNode> processes = new ConcurrentHashMap<>();
+    private final Map<String, JsonNode> processCache = new ConcurrentHashMap<>();
 
     private final Containerd containerd;
     private final ContainersSettings settings;
@@ -140,17 +140,17 @@ final class ContainerRecords {
     }
 
     /// @return the creation time, as containerd reports it
-    Instant create(StoredPlan kept, byte[] specification) throws ContainersException {
-        var runtime = runtime(kept.plan());
+    Instant create(StoredPlan storedPlan, byte[] specification) throws ContainersException {
+        var runtime = runtime(storedPlan.plan());
         var record = io.panal.containerd.containers.Container.newBuilder()
-                .setId(kept.plan().id())
-                .setImage(kept.plan().image())
+                .setId(storedPlan.plan().id())
+                .setImage(storedPlan.plan().image())
                 .setRuntime(shim(runtime))
                 .setSpec(toProtobufAny(SPECIFICATION_TYPE, specification))
                 .setSnapshotter(Containerd.SNAPSHOTTER)
-                .setSnapshotKey(kept.plan().id())
-                .putExtensions(EXTENSION, toProtobufAny(EXTENSION, JSON.writeValueAsBytes(kept)))
-                .putAllLabels(gcReferenceLabels(kept.plan()))
+                .setSnapshotKey(storedPlan.plan().id())
+                .putExtensions(EXTENSION, toProtobufAny(EXTENSION, JSON.writeValueAsBytes(storedPlan)))
+                .putAllLabels(gcReferenceLabels(storedPlan.plan()))
                 .build();
         var request = CreateContainerRequest.newBuilder().setContainer(record).build();
         var created = Containerd.call(() -> containerd.containers().create(request));
@@ -183,14 +183,14 @@ final class ContainerRecords {
                 .build();
         var request = UpdateContainerRequest.newBuilder().setContainer(record);
         request.getUpdateMaskBuilder().addPaths("spec");
-        processes.remove(id);
+        processCache.remove(id);
         var _ = Containerd.call(() -> containerd.containers().update(request.build()));
     }
 
-    void update(StoredPlan kept) throws ContainersException {
+    void update(StoredPlan storedPlan) throws ContainersException {
         var record = io.panal.containerd.containers.Container.newBuilder()
-                .setId(kept.plan().id())
-                .putExtensions(EXTENSION, toProtobufAny(EXTENSION, JSON.writeValueAsBytes(kept)))
+                .setId(storedPlan.plan().id())
+                .putExtensions(EXTENSION, toProtobufAny(EXTENSION, JSON.writeValueAsBytes(storedPlan)))
                 .build();
         var request = UpdateContainerRequest.newBuilder().setContainer(record);
         request.getUpdateMaskBuilder().addPaths("extensions." + EXTENSION);
@@ -198,7 +198,7 @@ final class ContainerRecords {
     }
 
     void delete(String id) throws ContainersException {
-        processes.remove(id);
+        processCache.remove(id);
         var request = DeleteContainerRequest.newBuilder().setId(id).build();
         Containerd.callIgnoringMissing(() -> containerd.containers().delete(request));
     }
@@ -257,7 +257,7 @@ final class ContainerRecords {
             return;
         }
         try {
-            StoredPlan kept = WHOLE.readValue(extension.getValue().newInput());
+            StoredPlan kept = STRICT_READER.readValue(extension.getValue().newInput());
             if (!kept.plan().id().equals(record.getId())) {
                 throw new IOException("the record describes another container");
             }
@@ -290,15 +290,15 @@ final class ContainerRecords {
     /// The first process of a container's specification; callers must not change it. Health checks need it every few
     /// seconds, so the latest are remembered.
     JsonNode mainProcess(String id) throws ContainersException {
-        JsonNode process = processes.get(id);
+        JsonNode process = processCache.get(id);
         if (process == null) {
             byte[] specification = get(id).getSpec().getValue().toByteArray();
             process = JsonMapper.shared().readTree(specification).path("process");
-            if (processes.size() >= KEPT_PROCESSES) {
-                processes.clear();
+            if (processCache.size() >= CACHED_PROCESSES_MAX) {
+                processCache.clear();
             }
-            if (specification.length <= KEPT_SPECIFICATION_BYTES) {
-                processes.put(id, process);
+            if (specification.length <= CACHED_SPECIFICATION_BYTES_MAX) {
+                processCache.put(id, process);
             }
         }
         return process;

@@ -268,7 +268,7 @@ final class ContainerTasks {
             }
             // The host was switched off, or the shim was killed.
             return new LifeEvent.FoundEnded(
-                    describeExit(container, Lifecycle.UNSEEN, Instant.now()).asUnobserved());
+                    describeExit(container, Lifecycle.UNKNOWN_EXIT_CODE, Instant.now()).asUnobserved());
         }
         return switch (task.getStatus()) {
             case RUNNING -> new LifeEvent.FoundRunning(task.getPid(), false, Instant.now());
@@ -284,9 +284,9 @@ final class ContainerTasks {
 
     /// Adds whether memory ran out. containerd's event about that may come after the one about the end.
     LifeEvent.ProcessExit describeExit(TrackedContainer container, int code, Instant at) {
-        boolean isTold = container.wasOutOfMemory();
+        boolean hadOomEvent = container.wasOutOfMemory();
         return new LifeEvent.ProcessExit(
-                code, at, (isTold || code != 0) && wasKilledForMemory(container).orElse(isTold));
+                code, at, (hadOomEvent || code != 0) && wasKilledForMemory(container).orElse(hadOomEvent));
     }
 
     /// Asks the kernel, because version 1 sends a group's event to all groups in it.

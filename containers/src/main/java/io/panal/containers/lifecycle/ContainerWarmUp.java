@@ -32,7 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// long as the work itself, so the first container should not wait for it.
 final class ContainerWarmUp {
     private static final System.Logger LOG = System.getLogger(ContainerWarmUp.class.getName());
-    private static final String NOBODY = "0".repeat(64);
+    private static final String DUMMY_ID = "0".repeat(64);
 
     private final ContainersSettings settings;
     private final StreamPump pump;
@@ -55,7 +55,7 @@ final class ContainerWarmUp {
     }
 
     private void warmUpSerialization() throws IOException {
-        var plan = ContainerPlan.of(NOBODY, "nobody", "none").withProcess(ProcessPlan.ofCommand("true"));
+        var plan = ContainerPlan.of(DUMMY_ID, "nobody", "none").withProcess(ProcessPlan.ofCommand("true"));
         var process = new RuntimeProcess(
                 List.of("true"),
                 RuntimeProcess.environment("nobody", false, List.of()),
@@ -67,8 +67,8 @@ final class ContainerWarmUp {
                 false,
                 Optional.empty());
         var specification =
-                new RuntimeSpecification(plan, process, host, settings.directory(NOBODY), settings.cgroup(plan)).json();
-        var kept = ContainerRecords.JSON.writeValueAsBytes(new ContainerRecords.StoredPlan(plan, NOBODY));
+                new RuntimeSpecification(plan, process, host, settings.directory(DUMMY_ID), settings.cgroup(plan)).json();
+        var kept = ContainerRecords.JSON.writeValueAsBytes(new ContainerRecords.StoredPlan(plan, DUMMY_ID));
         var _ = ContainerRecords.JSON.readValue(kept, ContainerRecords.StoredPlan.class);
         var state = JsonMapper.shared()
                 .writeValueAsBytes(LifeRecord.NEW.withNewProcess(new ContainerState.Running(Instant.EPOCH, 1, false)));
@@ -78,11 +78,11 @@ final class ContainerWarmUp {
     /// Encodes the requests that start a container, and sends none of them.
     private static void encodeRequests() {
         int bytes = Stream.of(
-                        GetContainerRequest.newBuilder().setId(NOBODY).build().toByteArray(),
-                        MountsRequest.newBuilder().setKey(NOBODY).build().toByteArray(),
-                        KillRequest.newBuilder().setContainerId(NOBODY).build().toByteArray(),
+                        GetContainerRequest.newBuilder().setId(DUMMY_ID).build().toByteArray(),
+                        MountsRequest.newBuilder().setKey(DUMMY_ID).build().toByteArray(),
+                        KillRequest.newBuilder().setContainerId(DUMMY_ID).build().toByteArray(),
                         CreateTaskRequest.newBuilder()
-                                .setContainerId(NOBODY)
+                                .setContainerId(DUMMY_ID)
                                 .build()
                                 .toByteArray())
                 .mapToInt(request -> request.length)
@@ -92,28 +92,28 @@ final class ContainerWarmUp {
 
     /// Sends a line through a pipe.
     private void warmUpPipes() throws IOException, InterruptedException {
-        var directory = settings.pipes(NOBODY);
+        var directory = settings.pipes(DUMMY_ID);
         // A daemon may have died during its rehearsal.
         FileTrees.delete(directory);
         Files.createDirectories(directory);
         var streams = ProcessStreams.in(directory, "", true, false);
         streams.createPipes();
-        var heard = new CountDownLatch(1);
+        var received = new CountDownLatch(1);
         var source = pump.read(Path.of(streams.output()), new StreamPump.Sink() {
             @Override
             public boolean onBytes(byte[] bytes, int length) {
-                heard.countDown();
+                received.countDown();
                 return true;
             }
 
             @Override
             public void onEnd() {
-                heard.countDown();
+                received.countDown();
             }
         });
         try (var pipe = new InputPipe(pump, Path.of(streams.output()), () -> {})) {
             pipe.write("rehearsal\n".getBytes(StandardCharsets.UTF_8));
-            heard.await();
+            received.await();
         }
         source.finish();
         source.endLatch().await();

@@ -18,7 +18,7 @@ import java.util.UUID;
 /// Receives containerd's events. At the start and after each interruption, it requests a check of all containers.
 final class ContainerdEvents implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ContainerdEvents.class.getName());
-    private static final String HERE = "/panal/here";
+    private static final String PROBE_TOPIC = "/panal/here";
     private static final long POLL_MILLIS = 20;
 
     /// Handles the events, on the feed's thread.
@@ -32,16 +32,16 @@ final class ContainerdEvents implements AutoCloseable {
     }
 
     private final Containerd containerd;
-    private final Listener heard;
+    private final Listener listener;
     private final Thread thread;
     private volatile boolean closing;
 
     /// Token of the last subscription that has delivered an event.
-    private volatile String reached = "";
+    private volatile String confirmedToken = "";
 
-    ContainerdEvents(Containerd containerd, Listener heard) {
+    ContainerdEvents(Containerd containerd, Listener listener) {
         this.containerd = containerd;
-        this.heard = heard;
+        this.listener = listener;
         this.thread = LastingThreads.virtual("container-events").start(this::run);
     }
 
@@ -75,7 +75,7 @@ final class ContainerdEvents implements AutoCloseable {
     private void listen() throws ContainersException {
         var filters = SubscribeRequest.newBuilder()
                 .addFilters("namespace==" + Containerd.NAMESPACE + ",topic~=\"^/tasks/(exit|oom)\"")
-                .addFilters("namespace==" + Containerd.NAMESPACE + ",topic==\"" + HERE + "\"")
+                .addFilters("namespace==" + Containerd.NAMESPACE + ",topic==\"" + PROBE_TOPIC + "\"")
                 .build();
         var events = containerd.events().subscribe(filters);
         // containerd does not report when a subscription becomes active. It is active when the feed receives its
@@ -84,11 +84,11 @@ final class ContainerdEvents implements AutoCloseable {
         Thread.ofVirtual().start(() -> publishProbeUntilReceived(token));
         while (!closing && events.hasNext()) {
             var event = events.next();
-            if (event.getTopic().equals(HERE)) {
+            if (event.getTopic().equals(PROBE_TOPIC)) {
                 // The event is published repeatedly until it arrives, so it may arrive twice.
-                if (event.getEvent().getTypeUrl().equals(token) && !reached.equals(token)) {
-                    reached = token;
-                    heard.resynchronize();
+                if (event.getEvent().getTypeUrl().equals(token) && !confirmedToken.equals(token)) {
+                    confirmedToken = token;
+                    listener.resynchronize();
                 }
             } else {
                 dispatch(event);
@@ -98,9 +98,9 @@ final class ContainerdEvents implements AutoCloseable {
 
     private void publishProbeUntilReceived(String token) {
         var event = Any.newBuilder().setTypeUrl(token).build();
-        var request = PublishRequest.newBuilder().setTopic(HERE).setEvent(event).build();
+        var request = PublishRequest.newBuilder().setTopic(PROBE_TOPIC).setEvent(event).build();
         try {
-            while (!closing && !reached.equals(token)) {
+            while (!closing && !confirmedToken.equals(token)) {
                 var _ = containerd.events().publish(request);
                 Thread.sleep(POLL_MILLIS);
             }
@@ -115,9 +115,9 @@ final class ContainerdEvents implements AutoCloseable {
         try {
             switch (event.getTopic()) {
                 case "/tasks/exit" ->
-                    heard.onProcessExited(TaskExit.parseFrom(event.getEvent().getValue()));
+                    listener.onProcessExited(TaskExit.parseFrom(event.getEvent().getValue()));
                 case "/tasks/oom" ->
-                    heard.onOutOfMemory(
+                    listener.onOutOfMemory(
                             TaskOOM.parseFrom(event.getEvent().getValue()).getContainerId(),
                             ContainerRecords.instant(event.getTimestamp()));
                 default -> LOG.log(Level.DEBUG, () -> "unknown event topic=" + event.getTopic());

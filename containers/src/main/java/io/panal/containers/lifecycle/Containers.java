@@ -62,7 +62,7 @@ public final class Containers implements AutoCloseable {
     private final ContainerRecords records;
     private final StreamPump pump;
     private final Lifecycle lifecycle;
-    private final ContainerdEvents feed;
+    private final ContainerdEvents containerdEvents;
     private final ContainerCreator creation;
     private final RootFiles files;
     private final PlanChanges changes;
@@ -73,7 +73,7 @@ public final class Containers implements AutoCloseable {
     private final VolumeMounts volumes;
     private final TaskFences fences;
     private final ActionTimes times = new ActionTimes("changes", "commit", "create", "delete", "start");
-    private final EventQueue teller = new EventQueue();
+    private final EventQueue eventQueue = new EventQueue();
 
     private Containers(Containerd containerd, ContainersSettings settings, ContainerListener listener)
             throws IOException {
@@ -94,14 +94,14 @@ public final class Containers implements AutoCloseable {
         this.executions = new Executions(containerd, settings, records, pump, host);
         this.health = new HealthChecks(tracked, executions, this::publish);
         this.changes = new PlanChanges(containerd, records, tracked, host, settings.defaults());
-        var agreement = new Reconciliation(containerd, tasks, tracked, executions, this::publish);
-        agreement.recover(settings, records, creation, volumes);
+        var reconciliation = new Reconciliation(containerd, tasks, tracked, executions, this::publish);
+        reconciliation.recover(settings, records, creation, volumes);
         lifecycle.keptLogs.start();
         health.resume();
         fences.resume();
-        this.feed = new ContainerdEvents(containerd, agreement);
-        var rehearsal = new ContainerWarmUp(settings, pump, host);
-        Thread.ofVirtual().name("containers-rehearsal").start(rehearsal::run);
+        this.containerdEvents = new ContainerdEvents(containerd, reconciliation);
+        var warmUp = new ContainerWarmUp(settings, pump, host);
+        Thread.ofVirtual().name("containers-rehearsal").start(warmUp::run);
     }
 
     /// Starts managing the containers of this containerd. This neither stops nor starts any container.
@@ -137,8 +137,8 @@ public final class Containers implements AutoCloseable {
     }
 
     /// Runs a short task on the listener's thread, after all events so far. Waits while the listener is far behind.
-    public void runOnListenerThread(Runnable piece) {
-        teller.add(piece);
+    public void runOnListenerThread(Runnable task) {
+        eventQueue.add(task);
     }
 
     /// Durations of actions on containers, including those of tasks.
@@ -281,8 +281,8 @@ public final class Containers implements AutoCloseable {
                 submit(id, new LifeRequest.Restart(stopSignal(id, signal), grace)).await();
     }
 
-    private int stopSignal(String id, Optional<String> asked) throws ContainersException {
-        return Signals.parse(asked.isPresent() ? asked.get() : configuredStopSignal(id).orElse("TERM"));
+    private int stopSignal(String id, Optional<String> requestedSignal) throws ContainersException {
+        return Signals.parse(requestedSignal.isPresent() ? requestedSignal.get() : configuredStopSignal(id).orElse("TERM"));
     }
 
     private Optional<String> configuredStopSignal(String id) throws ContainersException {
@@ -349,14 +349,14 @@ public final class Containers implements AutoCloseable {
                         .map(container ->
                                 Freezer.of(settings.cgroup(container.plan())).directory())
                         .toList(),
-                PauseGuard.SILENCE_TIMEOUT);
+                PauseGuard.HEARTBEAT_TIMEOUT);
     }
 
     /// A container as it is outside such a pause.
-    public Container awaitBriefPauseEnd(Container seen) {
-        Optional<TrackedContainer> found = tracked.find(seen.id());
+    public Container awaitBriefPauseEnd(Container container) {
+        Optional<TrackedContainer> found = tracked.find(container.id());
         if (found.isEmpty()) {
-            return seen;
+            return container;
         }
         try (var _ = HeldLock.lock(found.get().briefPause.readLock())) {
             return found.get().view();
@@ -575,17 +575,17 @@ public final class Containers implements AutoCloseable {
         return files.runInImage(image.map(Containers::topChainId).orElse(""), work);
     }
 
-    /// The container's changes to its image, as a layer that `making` protects from garbage collection.
-    public ImageLayer diffToLayer(String id, ImageImport making) throws IOException {
+    /// The container's changes to its image, as a layer that `imageImport` protects from garbage collection.
+    public ImageLayer diffToLayer(String id, ImageImport imageImport) throws IOException {
         var image = images.describe(tracked.require(id).image);
-        return files.diffToLayer(id, topChainId(image), making);
+        return files.diffToLayer(id, topChainId(image), imageImport);
     }
 
     /// As [#diffToLayer], for a container that has ended and will be removed. The layer takes over its files.
-    public ImageLayer takeChanges(String id, ImageImport making) throws IOException {
+    public ImageLayer takeChanges(String id, ImageImport imageImport) throws IOException {
         var image = images.describe(tracked.require(id).image);
-        var layer = files.diffToLayer(id, topChainId(image), making);
-        making.commitSnapshot(id, images.layers(image), layer);
+        var layer = files.diffToLayer(id, topChainId(image), imageImport);
+        imageImport.commitSnapshot(id, images.layers(image), layer);
         return layer;
     }
 
@@ -633,14 +633,14 @@ public final class Containers implements AutoCloseable {
     /// Stops managing the containers. They continue to run.
     @Override
     public void close() {
-        feed.close();
+        containerdEvents.close();
         tracked.all().forEach(container -> container.life.close());
         health.close();
         fences.close();
         pump.close();
         lifecycle.keptLogs.close();
         lifecycle.forwarders.close();
-        teller.close();
+        eventQueue.close();
         Cgroups.removeEmpty(settings.cgroup());
     }
 }

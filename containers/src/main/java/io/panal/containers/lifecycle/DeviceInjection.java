@@ -15,10 +15,10 @@ import tools.jackson.databind.node.ObjectNode;
 /// because a reboot may change a device's number and its driver's files.
 final class DeviceInjection {
     /// File in the container's directory with the specification before any device was added.
-    private static final String WITHOUT = "specification.json";
+    private static final String ORIGINAL_SPECIFICATION_FILE = "specification.json";
 
     /// The rules for access to devices.
-    private static final String RULES = "/linux/resources/devices";
+    private static final String DEVICE_RULES_POINTER = "/linux/resources/devices";
 
     private final ContainersSettings settings;
     private final ContainerRecords records;
@@ -32,11 +32,11 @@ final class DeviceInjection {
 
     /// @throws ContainersException if a device is not available; the message names it
     void inject(ContainerPlan plan) throws IOException {
-        var wishes = plan.host().isolation().further().flatMap(IsolationPlan.ExtraSettings::vendorDevices);
-        if (wishes.isEmpty()) {
+        var requests = plan.host().isolation().further().flatMap(IsolationPlan.ExtraSettings::vendorDevices);
+        if (requests.isEmpty()) {
             return;
         }
-        var file = new DurableFile(settings.directory(plan.id()).resolve(WITHOUT));
+        var file = new DurableFile(settings.directory(plan.id()).resolve(ORIGINAL_SPECIFICATION_FILE));
         var now = (ObjectNode) records.specification(plan.id());
         Optional<byte[]> before = file.load();
         if (before.isEmpty()) {
@@ -45,7 +45,7 @@ final class DeviceInjection {
         }
         var specification = (ObjectNode) JsonMapper.shared().readTree(before.get());
         // The limits may have changed since the file was written.
-        var rules = specification.at(RULES);
+        var rules = specification.at(DEVICE_RULES_POINTER);
         specification
                 .withObjectProperty("linux")
                 .set("resources", now.path("linux").path("resources").deepCopy());
@@ -54,7 +54,7 @@ final class DeviceInjection {
                 .withObjectProperty("resources")
                 .set("devices", rules);
         try {
-            devices.inject(wishes.get(), specification);
+            devices.inject(requests.get(), specification);
         } catch (IOException missing) {
             throw ContainersException.failure(String.valueOf(missing.getMessage()));
         }

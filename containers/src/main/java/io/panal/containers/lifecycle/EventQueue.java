@@ -12,25 +12,25 @@ import java.util.concurrent.Semaphore;
 /// listener slows the containers' changes down and loses none.
 final class EventQueue implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(EventQueue.class.getName());
-    static final int LIMIT = 1024;
+    static final int CAPACITY = 1024;
 
-    private final Semaphore room = new Semaphore(LIMIT, true);
+    private final Semaphore freeSlots = new Semaphore(CAPACITY, true);
     private final ExecutorService thread = Executors.newSingleThreadExecutor(
             Thread.ofVirtual().name("container-listener").factory());
 
     /// @param work must not call this method
     void add(Runnable work) {
-        room.acquireUninterruptibly();
+        freeSlots.acquireUninterruptibly();
         try {
             thread.execute(() -> {
                 try (var _ = StallMonitor.begin("container-listener", "an event of a container", Duration.ofSeconds(20))) {
                     work.run();
                 } finally {
-                    room.release();
+                    freeSlots.release();
                 }
             });
         } catch (RejectedExecutionException _) {
-            room.release();
+            freeSlots.release();
             LOG.log(Level.DEBUG, "an event came after the daemon's stop");
         }
     }

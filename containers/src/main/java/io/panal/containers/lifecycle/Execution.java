@@ -36,8 +36,8 @@ public final class Execution {
     private final String id;
     private final ProcessStreams streams;
     private final List<Source> sources = new CopyOnWriteArrayList<>();
-    private final OutputBuffer tap = new OutputBuffer(() -> sources().forEach(Source::resume));
-    private final CountDownLatch begun = new CountDownLatch(1);
+    private final OutputBuffer output = new OutputBuffer(() -> sources().forEach(Source::resume));
+    private final CountDownLatch startResponded = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile Optional<InputPipe> input = Optional.empty();
     private volatile OptionalInt code = OptionalInt.empty();
@@ -84,7 +84,7 @@ public final class Execution {
         try {
             pid = Containerd.call(() -> containerd.tasks().start(start)).getPid();
         } finally {
-            begun.countDown();
+            startResponded.countDown();
         }
     }
 
@@ -92,13 +92,13 @@ public final class Execution {
         return new StreamPump.Sink() {
             @Override
             public boolean onBytes(byte[] bytes, int length) {
-                return tap.offer(stream, bytes, length);
+                return output.offer(stream, bytes, length);
             }
 
             @Override
             public void onEnd() {
                 if (open.decrementAndGet() == 0) {
-                    tap.end();
+                    output.end();
                 }
             }
         };
@@ -130,7 +130,7 @@ public final class Execution {
 
     /// Sends the process's output to a receiver until the process ends. May be called once.
     public void forward(OutputReceiver receiver) throws IOException {
-        tap.forward(receiver);
+        output.forward(receiver);
     }
 
     /// Waits until the process ends.
@@ -138,15 +138,15 @@ public final class Execution {
     /// @return its exit code; if a signal ended it, 128 plus the signal
     public int await() throws InterruptedException {
         ended.await();
-        return code.orElse(Lifecycle.UNSEEN);
+        return code.orElse(Lifecycle.UNKNOWN_EXIT_CODE);
     }
 
     /// Waits until the process ends, for a limited time.
     ///
     /// @return the exit code, as from [#await]; empty if it still runs after that time
-    OptionalInt await(Duration atMost) throws InterruptedException {
-        return ended.await(atMost.toMillis(), TimeUnit.MILLISECONDS)
-                ? OptionalInt.of(code.orElse(Lifecycle.UNSEEN))
+    OptionalInt await(Duration timeout) throws InterruptedException {
+        return ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                ? OptionalInt.of(code.orElse(Lifecycle.UNKNOWN_EXIT_CODE))
                 : OptionalInt.empty();
     }
 
@@ -182,7 +182,7 @@ public final class Execution {
         input.ifPresent(InputPipe::onProcessExited);
         ended.countDown();
         // The shim drops what it cannot pass on within two seconds of the deletion, so the pump must read on.
-        tap.drain();
+        output.drain();
         awaitStartResponse();
         var request = DeleteProcessRequest.newBuilder()
                 .setContainerId(container)
@@ -199,7 +199,7 @@ public final class Execution {
     ///
     /// @return empty if the process still runs, or containerd does not respond
     OptionalInt pollExitCode() {
-        if (!tap.isEnded()) {
+        if (!output.isEnded()) {
             return OptionalInt.empty();
         }
         var request =
@@ -211,7 +211,7 @@ public final class Execution {
                     : OptionalInt.empty();
         } catch (ContainersException refused) {
             return refused.reason() == ContainersException.Reason.MISSING
-                    ? OptionalInt.of(Lifecycle.UNSEEN)
+                    ? OptionalInt.of(Lifecycle.UNKNOWN_EXIT_CODE)
                     : OptionalInt.empty();
         }
     }
@@ -219,14 +219,14 @@ public final class Execution {
     /// Waits for containerd's answer to the start. A short process may end before that, and if it were deleted
     /// then, containerd could not answer the start.
     private void awaitStartResponse() {
-        Interrupts.runOrReturn(begun::await);
+        Interrupts.runOrReturn(startResponded::await);
     }
 
     /// Closes the pipes of a process that has ended or was never started.
     void release() throws IOException {
         input.ifPresent(InputPipe::onProcessExited);
         ended.countDown();
-        tap.drain();
+        output.drain();
         sources.forEach(Source::poll);
         try {
             for (var source : sources) {
@@ -239,7 +239,7 @@ public final class Execution {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        tap.end();
+        output.end();
         streams.remove();
     }
 }

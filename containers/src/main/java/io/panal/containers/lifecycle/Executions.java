@@ -91,26 +91,26 @@ final class Executions {
 
     /// The first process with the changes that the plan asks for. All else remains, so that no confinement can be
     /// forgotten. As in Docker, a privileged process gets more capabilities and nothing else.
-    static ObjectNode buildProcess(JsonNode first, ExecPlan plan, Optional<Accounts.Identity> user, long ofHost)
+    static ObjectNode buildProcess(JsonNode mainProcess, ExecPlan plan, Optional<Accounts.Identity> user, long hostCapabilities)
             throws ContainersException {
         if (plan.arguments().isEmpty()) {
             throw ContainersException.invalid("No exec command specified");
         }
         var capabilities = plan.privileged()
-                ? Capabilities.of(privilegedSecurity(), ofHost)
-                : strings(first.path("capabilities").path("bounding"));
+                ? Capabilities.of(privilegedSecurity(), hostCapabilities)
+                : strings(mainProcess.path("capabilities").path("bounding"));
         var execProcess = new RuntimeProcess(
                 plan.arguments(),
                 RuntimeProcess.environment(
-                        "", plan.terminal(), List.of(strings(first.path("env")), plan.environment())),
-                plan.directory().orElse(first.path("cwd").asString("/")),
-                user.orElseGet(() -> identity(first.path("user"))),
+                        "", plan.terminal(), List.of(strings(mainProcess.path("env")), plan.environment())),
+                plan.directory().orElse(mainProcess.path("cwd").asString("/")),
+                user.orElseGet(() -> identity(mainProcess.path("user"))),
                 capabilities,
                 List.of(),
                 plan.terminal(),
                 false,
                 plan.terminalSize());
-        ObjectNode process = ((ObjectNode) first).deepCopy().without("consoleSize");
+        ObjectNode process = ((ObjectNode) mainProcess).deepCopy().without("consoleSize");
         return process.setAll(
                 execProcess.json().retain("terminal", "consoleSize", "user", "args", "env", "cwd", "capabilities"));
     }

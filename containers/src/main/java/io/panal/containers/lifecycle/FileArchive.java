@@ -100,7 +100,7 @@ public final class FileArchive {
         write(tar, tree, name, true);
     }
 
-    private static void write(TarWriter tar, Path tree, String name, boolean links) throws IOException {
+    private static void write(TarWriter tar, Path tree, String name, boolean preservesHardLinks) throws IOException {
         String top = FileNames.text(tree);
         Map<List<Long>, String> firstNames = new HashMap<>();
         long device;
@@ -109,14 +109,14 @@ public final class FileArchive {
         }
         FileTrees.walk(bytes(tree), (path, file) -> {
             String below = path.length == 0 ? "" : "/" + FileNames.text(path);
-            String called = name.isEmpty() || name.equals("/") ? name + FileNames.text(path) : name + below;
-            if (called.isEmpty()) {
+            String entryName = name.isEmpty() || name.equals("/") ? name + FileNames.text(path) : name + below;
+            if (entryName.isEmpty()) {
                 return true;
             }
-            TarEntry entry = entry(file, top + below, called);
+            TarEntry entry = entry(file, top + below, entryName);
             FileHandle.Inode inode = file.inode();
-            if (links && file.facts().isRegular() && inode.links() > 1) {
-                String first = firstNames.putIfAbsent(List.of(inode.device(), inode.number()), called);
+            if (preservesHardLinks && file.facts().isRegular() && inode.links() > 1) {
+                String first = firstNames.putIfAbsent(List.of(inode.device(), inode.number()), entryName);
                 entry = first == null ? entry : entry.hardLinkTo(first);
             }
             if (entry.kind() != TarEntry.Kind.FILE) {

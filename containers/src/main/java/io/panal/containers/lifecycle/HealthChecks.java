@@ -25,23 +25,23 @@ import java.util.function.Consumer;
 /// Runs the health checks of containers periodically. A container without one needs no thread.
 final class HealthChecks implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HealthChecks.class.getName());
-    private static final int LONGEST_OUTPUT = 4096;
+    private static final int OUTPUT_BYTES_MAX = 4096;
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
     private final TrackedContainers tracked;
     private final Executions executions;
-    private final Consumer<ContainerEvent> tell;
+    private final Consumer<ContainerEvent> eventSink;
     /// Number of health checks that have run.
-    private final LongAdder made = new LongAdder();
-    private final LongAdder failed = new LongAdder();
-    private final Map<String, CountDownLatch> asking = new ConcurrentHashMap<>();
+    private final LongAdder probeCount = new LongAdder();
+    private final LongAdder failureCount = new LongAdder();
+    private final Map<String, CountDownLatch> stopSignals = new ConcurrentHashMap<>();
     /// When each container's next check is due. It outlasts a pause, or frequent pauses would prevent all checks.
-    private final Map<String, Deadline> turns = new ConcurrentHashMap<>();
+    private final Map<String, Deadline> nextProbeDeadlines = new ConcurrentHashMap<>();
 
-    HealthChecks(TrackedContainers tracked, Executions executions, Consumer<ContainerEvent> tell) {
+    HealthChecks(TrackedContainers tracked, Executions executions, Consumer<ContainerEvent> eventSink) {
         this.tracked = tracked;
         this.executions = executions;
-        this.tell = tell;
+        this.eventSink = eventSink;
     }
 
     /// Starts and ends health checks by the events of containers, which arrive in order.
@@ -52,7 +52,7 @@ final class HealthChecks implements AutoCloseable {
             case ContainerEvent.Paused _ -> stopChecks(event.id());
             case ContainerEvent.Exited _, ContainerEvent.Removed _ -> {
                 stopChecks(event.id());
-                turns.remove(event.id());
+                nextProbeDeadlines.remove(event.id());
             }
             case ContainerEvent.Created _,
                     ContainerEvent.Signalled _,
@@ -73,7 +73,7 @@ final class HealthChecks implements AutoCloseable {
             return;
         }
         var over = new CountDownLatch(1);
-        if (asking.putIfAbsent(container.id(), over) == null) {
+        if (stopSignals.putIfAbsent(container.id(), over) == null) {
             Thread.ofVirtual()
                     .name("health-" + container.id())
                     .start(() -> runCheckLoop(
@@ -83,40 +83,40 @@ final class HealthChecks implements AutoCloseable {
 
     /// Number of health checks since the daemon started.
     long probeCount() {
-        return made.sum();
+        return probeCount.sum();
     }
 
     long failureCount() {
-        return failed.sum();
+        return failureCount.sum();
     }
 
     private void stopChecks(String id) {
-        var over = asking.remove(id);
+        var over = stopSignals.remove(id);
         if (over != null) {
             over.countDown();
         }
     }
 
-    private void runCheckLoop(TrackedContainer container, HealthPlan plan, Deadline startPeriod, CountDownLatch over) {
+    private void runCheckLoop(TrackedContainer container, HealthPlan plan, Deadline startPeriod, CountDownLatch stopSignal) {
         try {
             Stopwatch age = Stopwatch.start();
             while (awaitNextProbe(
                     container,
                     plan,
-                    turns.computeIfAbsent(
+                    nextProbeDeadlines.computeIfAbsent(
                             container.id(), _ -> Deadline.after(plan.nextProbeDelay(health(container), !startPeriod.isOver()))),
-                    new CheckLoop(age, over))) {
+                    new CheckLoop(age, stopSignal))) {
                 boolean isStartPeriod = !startPeriod.isOver();
                 var probe = probe(container, plan);
-                made.increment();
+                probeCount.increment();
                 if (probe.code() != 0) {
-                    failed.increment();
+                    failureCount.increment();
                 }
                 // The container ended or was paused during the check, so its result means nothing.
-                if (over.getCount() == 0) {
+                if (stopSignal.getCount() == 0) {
                     return;
                 }
-                turns.remove(container.id());
+                nextProbeDeadlines.remove(container.id());
                 if (probe.code() != 0 && isPaused(container)) {
                     continue;
                 }
@@ -140,23 +140,23 @@ final class HealthChecks implements AutoCloseable {
     /// counts.
     ///
     /// @return false if the checks have ended
-    private boolean awaitNextProbe(TrackedContainer container, HealthPlan plan, Deadline turn, CheckLoop watch)
+    private boolean awaitNextProbe(TrackedContainer container, HealthPlan plan, Deadline nextProbe, CheckLoop loop)
             throws InterruptedException {
         boolean isEarly = container.plan().origin().owner().isOfService()
                 && plan.startInterval().isZero();
         while (isEarly && health(container).status() == Health.Status.STARTING) {
-            Duration pause = HealthPlan.earlyProbeDelay(watch.age().elapsed());
-            if (pause.compareTo(turn.remaining()) >= 0 || !watch.sleepUnlessStopped(pause)) {
+            Duration pause = HealthPlan.earlyProbeDelay(loop.age().elapsed());
+            if (pause.compareTo(nextProbe.remaining()) >= 0 || !loop.sleepUnlessStopped(pause)) {
                 break;
             }
             var probe = probe(container, plan);
-            made.increment();
-            if (probe.code() == 0 && watch.stopSignal().getCount() > 0) {
+            probeCount.increment();
+            if (probe.code() == 0 && loop.stopSignal().getCount() > 0) {
                 return storeHealth(container, health(container).withProbe(probe, plan, true))
-                        && watch.sleepUnlessStopped(plan.nextProbeDelay(health(container), false));
+                        && loop.sleepUnlessStopped(plan.nextProbeDelay(health(container), false));
             }
         }
-        return watch.sleepUnlessStopped(turn.remaining());
+        return loop.sleepUnlessStopped(nextProbe.remaining());
     }
 
     /// A container is frozen before its event says so, so this waits for a pause that is under way.
@@ -167,7 +167,7 @@ final class HealthChecks implements AutoCloseable {
     }
 
     private static Health health(TrackedContainer container) {
-        return container.health().orElse(Health.FRESH);
+        return container.health().orElse(Health.INITIAL);
     }
 
     /// @return false if the container's directory no longer exists
@@ -182,7 +182,7 @@ final class HealthChecks implements AutoCloseable {
             LOG.log(Level.WARNING, "cannot store health id=" + container.id(), full);
         }
         if (before != now.status()) {
-            tell.accept(new ContainerEvent.HealthChanged(container.id(), now.status(), Instant.now()));
+            eventSink.accept(new ContainerEvent.HealthChanged(container.id(), now.status(), Instant.now()));
         }
         return true;
     }
@@ -192,22 +192,22 @@ final class HealthChecks implements AutoCloseable {
         try {
             var execution = container.startExec(() -> executions.start(
                     container.id(), ExecPlan.of(plan.command().toArray(String[]::new)), Optional.empty()));
-            var printed = new ProbeOutput();
-            var reader = Thread.ofVirtual().start(() -> printed.read(execution));
+            var output = new ProbeOutput();
+            var reader = Thread.ofVirtual().start(() -> output.read(execution));
             OptionalInt code = execution.await(plan.effectiveTimeout());
             if (code.isEmpty()) {
                 execution.kill(Signals.KILL);
                 boolean _ = reader.join(DRAIN_TIMEOUT);
-                String said = printed.text().isEmpty() ? "" : ": " + printed.text();
+                String outputSuffix = output.text().isEmpty() ? "" : ": " + output.text();
                 return new Health.Probe(
                         start,
                         Instant.now(),
                         -1,
-                        "Health check exceeded timeout (%s)%s".formatted(formatGoDuration(plan.effectiveTimeout()), said));
+                        "Health check exceeded timeout (%s)%s".formatted(formatGoDuration(plan.effectiveTimeout()), outputSuffix));
             }
             // A child of the command may keep its output open, so this wait is limited.
             boolean _ = reader.join(DRAIN_TIMEOUT);
-            return new Health.Probe(start, Instant.now(), code.getAsInt(), printed.text());
+            return new Health.Probe(start, Instant.now(), code.getAsInt(), output.text());
         } catch (IOException failed) {
             return new Health.Probe(start, Instant.now(), -1, String.valueOf(failed.getMessage()));
         }
@@ -228,7 +228,7 @@ final class HealthChecks implements AutoCloseable {
     /// The output of a health check, cut at the length that Docker keeps.
     private static final class ProbeOutput {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        private boolean isCut;
+        private boolean isTruncated;
 
         void read(Execution execution) {
             try {
@@ -239,19 +239,19 @@ final class HealthChecks implements AutoCloseable {
         }
 
         private synchronized void append(byte[] piece) {
-            int room = Math.min(piece.length, LONGEST_OUTPUT - bytes.size());
+            int room = Math.min(piece.length, OUTPUT_BYTES_MAX - bytes.size());
             bytes.write(piece, 0, room);
-            isCut |= room < piece.length;
+            isTruncated |= room < piece.length;
         }
 
         synchronized String text() {
-            return bytes.toString(StandardCharsets.UTF_8) + (isCut ? "..." : "");
+            return bytes.toString(StandardCharsets.UTF_8) + (isTruncated ? "..." : "");
         }
     }
 
     /// Ends all health checks.
     @Override
     public void close() {
-        asking.values().forEach(CountDownLatch::countDown);
+        stopSignals.values().forEach(CountDownLatch::countDown);
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// The input of a process. Writing blocks while the pipe is full, and fails when the process has ended.
 final class InputPipe extends BlockOutput {
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
     private static final int BULK_PIPE_BYTES = 1 << 20;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
@@ -29,7 +29,7 @@ final class InputPipe extends BlockOutput {
     }
 
     private final StreamPump pump;
-    private final StdinCloser closing;
+    private final StdinCloser stdinCloser;
     private final int descriptor;
     private final ReentrantLock lock = new ReentrantLock();
     private final Semaphore writable = new Semaphore(0);
@@ -37,9 +37,9 @@ final class InputPipe extends BlockOutput {
     private boolean closed;
     private boolean isEnlarged;
 
-    InputPipe(StreamPump pump, Path fifo, StdinCloser closing) throws IOException {
+    InputPipe(StreamPump pump, Path fifo, StdinCloser stdinCloser) throws IOException {
         this.pump = pump;
-        this.closing = closing;
+        this.stdinCloser = stdinCloser;
         this.descriptor = NamedPipes.openForWriting(fifo);
     }
 
@@ -47,10 +47,10 @@ final class InputPipe extends BlockOutput {
     public void write(byte[] bytes, int start, int length) throws IOException {
         lock.lock();
         try (var arena = Arena.ofConfined()) {
-            var piece = arena.allocate(Math.max(1, Math.min(PIECE_BYTES, length)));
+            var piece = arena.allocate(Math.max(1, Math.min(CHUNK_BYTES, length)));
             int written = 0;
             while (written < length) {
-                int requested = Math.min(PIECE_BYTES, length - written);
+                int requested = Math.min(CHUNK_BYTES, length - written);
                 MemorySegment.copy(bytes, start + written, piece, ValueLayout.JAVA_BYTE, 0, requested);
                 written += writeSome(piece.asSlice(0, requested));
             }
@@ -71,7 +71,7 @@ final class InputPipe extends BlockOutput {
             isEnlarged = isEnlarged || NamedPipes.enlarge(descriptor, BULK_PIPE_BYTES);
             if (isEnlarged && attempt == 1) {
                 // The kernel reports room as soon as the process has read one piece; a moment later there is more.
-                LockSupport.parkNanos(BurstDetector.GATHERING.toNanos());
+                LockSupport.parkNanos(BurstDetector.BATCH_DELAY.toNanos());
             } else {
                 pump.whenWritable(descriptor, writable::release);
                 await(writable);
@@ -112,7 +112,7 @@ final class InputPipe extends BlockOutput {
             }
             release();
             if (!ended) {
-                closing.close();
+                stdinCloser.close();
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -22,22 +22,22 @@ import java.util.stream.Collectors;
 final class Leftovers {
     private static final System.Logger LOG = System.getLogger(Leftovers.class.getName());
 
-    private static final String CREATING = ".creating";
+    private static final String CREATING_SUFFIX = ".creating";
 
     private final ContainersSettings settings;
-    private final Path marks;
+    private final Path markerDirectory;
 
     Leftovers(ContainersSettings settings) {
         this.settings = settings;
-        this.marks = settings.data().resolve("unfinished");
+        this.markerDirectory = settings.data().resolve("unfinished");
     }
 
     /// Allows the next daemon to delete a container's directories if it has no record. Never fails, because a
     /// removal must work on a full disk.
     void mark(String id) {
         try {
-            Files.write(Files.createDirectories(marks).resolve(id), new byte[0]);
-            DurableFile.flush(marks);
+            Files.write(Files.createDirectories(markerDirectory).resolve(id), new byte[0]);
+            DurableFile.flush(markerDirectory);
         } catch (IOException failed) {
             LOG.log(
                     Level.WARNING,
@@ -48,23 +48,23 @@ final class Leftovers {
 
     /// Tells the next daemon to remove a container, unless [#finishCreation] follows.
     void beginCreation(String id) {
-        mark(id + CREATING);
+        mark(id + CREATING_SUFFIX);
     }
 
     void finishCreation(String id) throws IOException {
-        new DurableFile(marks.resolve(id + CREATING)).remove();
+        new DurableFile(markerDirectory.resolve(id + CREATING_SUFFIX)).remove();
     }
 
     /// Lists the ids of the containers whose creation an earlier daemon has begun, but never acknowledged.
     List<String> unfinishedCreations() throws IOException {
-        return names(marks).stream()
-                .filter(mark -> mark.endsWith(CREATING))
-                .map(mark -> mark.replace(CREATING, ""))
+        return names(markerDirectory).stream()
+                .filter(mark -> mark.endsWith(CREATING_SUFFIX))
+                .map(mark -> mark.replace(CREATING_SUFFIX, ""))
                 .toList();
     }
 
     private void unmark(String id) throws IOException {
-        Files.deleteIfExists(marks.resolve(id));
+        Files.deleteIfExists(markerDirectory.resolve(id));
         finishCreation(id);
     }
 
@@ -84,8 +84,8 @@ final class Leftovers {
     ///
     /// @param recorded ids of all records in containerd
     void sweep(Set<String> recorded) throws IOException {
-        for (String mark : names(marks)) {
-            String id = mark.replace(CREATING, "");
+        for (String mark : names(markerDirectory)) {
+            String id = mark.replace(CREATING_SUFFIX, "");
             try {
                 if (recorded.contains(id)) {
                     unmark(id);

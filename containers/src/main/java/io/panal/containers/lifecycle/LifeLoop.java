@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /// Its virtual thread exists only while there is an event or a time to wait for. The mailbox needs no limit of
 /// its own: each request has a caller that waits, each process ends once, and checks are not queued twice.
 final class LifeLoop {
-    private static final Stopwatch STEADY_CLOCK = Stopwatch.start();
+    private static final Stopwatch MONOTONIC_CLOCK = Stopwatch.start();
 
     private final TrackedContainer container;
     private final ContainerLife life;
@@ -28,7 +28,7 @@ final class LifeLoop {
 
     private final Queue<Supplier<LifeEvent>> mailbox = new ArrayDeque<>();
     private final Map<Long, Reply> replies = new HashMap<>();
-    private long tickets;
+    private long lastTicket;
     private Optional<Reply> queuedCheck = Optional.empty();
     private boolean hasThread;
     private boolean isClosed;
@@ -44,16 +44,16 @@ final class LifeLoop {
         return submit(request, () -> {});
     }
 
-    /// @param begins runs when the request's turn comes
-    private synchronized Reply submit(LifeRequest request, Runnable begins) {
-        long ticket = ++tickets;
+    /// @param onDequeued runs when the request's turn comes
+    private synchronized Reply submit(LifeRequest request, Runnable onDequeued) {
+        long ticket = ++lastTicket;
         var reply = new Reply(container.id(), () -> withdraw(ticket));
         if (isClosed) {
             reply.complete(closedRejection());
         } else {
             replies.put(ticket, reply);
             post(() -> {
-                begins.run();
+                onDequeued.run();
                 return new LifeEvent.RequestReceived(ticket, request, Instant.now());
             });
         }
@@ -148,7 +148,7 @@ final class LifeLoop {
     }
 
     private static Instant now() {
-        return Instant.EPOCH.plus(STEADY_CLOCK.elapsed());
+        return Instant.EPOCH.plus(MONOTONIC_CLOCK.elapsed());
     }
 
     /// While the daemon runs, only a bug closes it.

@@ -22,10 +22,10 @@ import java.util.function.Consumer;
 final class Lifecycle {
     private static final System.Logger LOG = System.getLogger(Lifecycle.class.getName());
     /// A new daemon may find thousands of containers that their policies start.
-    private static final int RESTARTS_AT_ONCE = 64;
+    private static final int CONCURRENT_RESTARTS_MAX = 64;
 
     /// The exit code of a process if no daemon saw its end, as in Docker.
-    static final int UNSEEN = 255;
+    static final int UNKNOWN_EXIT_CODE = 255;
 
     final Forwarders forwarders = new Forwarders();
     final KeptLogs keptLogs;
@@ -37,8 +37,8 @@ final class Lifecycle {
     private final DeviceInjection devices;
     private final LinkVariables links;
     private final TrackedContainers tracked;
-    private final Consumer<ContainerEvent> tell;
-    private final Semaphore restarts = new Semaphore(RESTARTS_AT_ONCE, true);
+    private final Consumer<ContainerEvent> eventSink;
+    private final Semaphore restartPermits = new Semaphore(CONCURRENT_RESTARTS_MAX, true);
     private volatile Supervisor supervisor = Supervisor.NONE;
 
     Lifecycle(
@@ -47,7 +47,7 @@ final class Lifecycle {
             ContainerTasks tasks,
             VolumeMounts volumes,
             TrackedContainers tracked,
-            Consumer<ContainerEvent> tell) {
+            Consumer<ContainerEvent> eventSink) {
         this.settings = settings;
         this.records = records;
         this.tasks = tasks;
@@ -55,7 +55,7 @@ final class Lifecycle {
         this.devices = new DeviceInjection(settings, records);
         this.links = new LinkVariables(settings, records);
         this.tracked = tracked;
-        this.tell = tell;
+        this.eventSink = eventSink;
         this.keptLogs = new KeptLogs(settings, forwarders);
     }
 
@@ -76,7 +76,7 @@ final class Lifecycle {
                 }
                 // If the disk is full, a container's end still counts; the next daemon reports the exit code 255.
                 case LifeEffect.Store(LifeRecord record) -> container.store(record);
-                case LifeEffect.Tell(ContainerEvent event) -> tell.accept(event);
+                case LifeEffect.Tell(ContainerEvent event) -> eventSink.accept(event);
                 case LifeEffect.Adopt _ -> adopt(container);
                 case LifeEffect.Release _ -> {
                     tasks.closeStreams(container);
@@ -136,11 +136,11 @@ final class Lifecycle {
     }
 
     private int createTaskThrottled(TrackedContainer container) throws IOException {
-        restarts.acquireUninterruptibly();
+        restartPermits.acquireUninterruptibly();
         try {
             return createTask(container);
         } finally {
-            restarts.release();
+            restartPermits.release();
         }
     }
 
@@ -207,6 +207,6 @@ final class Lifecycle {
         // container.
         Cgroups.removeEmpty(settings.cgroup(container.plan()));
         tracked.remove(container);
-        tell.accept(new ContainerEvent.Removed(container.view(), Instant.now()));
+        eventSink.accept(new ContainerEvent.Removed(container.view(), Instant.now()));
     }
 }

@@ -21,10 +21,10 @@ import tools.jackson.databind.node.ObjectNode;
 /// each start, because the others' addresses change.
 final class LinkVariables {
     /// File in the container's directory with its environment before any variable was added.
-    private static final String WITHOUT = "environment.json";
+    private static final String ORIGINAL_ENVIRONMENT_FILE = "environment.json";
 
     /// Variables that every container has.
-    private static final Set<String> USUAL = Set.of("HOME", "HOSTNAME", "PATH");
+    private static final Set<String> STANDARD_VARIABLES = Set.of("HOME", "HOSTNAME", "PATH");
 
     private final ContainersSettings settings;
     private final ContainerRecords records;
@@ -36,19 +36,19 @@ final class LinkVariables {
 
     /// The container's own variables win over those of its links.
     void inject(String id, List<Supervisor.Link> links) throws IOException {
-        Path path = settings.directory(id).resolve(WITHOUT);
+        Path path = settings.directory(id).resolve(ORIGINAL_ENVIRONMENT_FILE);
         if (links.isEmpty() && !Files.exists(path)) {
             return;
         }
-        List<String> ofLinked = originalEnvironment(id);
+        List<String> ownEnvironment = originalEnvironment(id);
         if (!Files.exists(path)) {
-            new DurableFile(path).save(JsonMapper.shared().writeValueAsBytes(ofLinked));
+            new DurableFile(path).save(JsonMapper.shared().writeValueAsBytes(ownEnvironment));
         }
         List<String> all = new ArrayList<>();
         for (Supervisor.Link link : links) {
             all.addAll(variablesFor(link, originalEnvironment(link.otherId())));
         }
-        all.addAll(ofLinked);
+        all.addAll(ownEnvironment);
         Map<String, String> byName = new LinkedHashMap<>();
         all.forEach(pair -> byName.put(pair.split("=", 2)[0], pair));
         var specification = (ObjectNode) records.specification(id);
@@ -59,7 +59,7 @@ final class LinkVariables {
 
     /// A container's environment without the variables of its links.
     private List<String> originalEnvironment(String id) throws IOException {
-        var kept = new DurableFile(settings.directory(id).resolve(WITHOUT)).load();
+        var kept = new DurableFile(settings.directory(id).resolve(ORIGINAL_ENVIRONMENT_FILE)).load();
         JsonNode list = kept.isPresent()
                 ? JsonMapper.shared().readTree(kept.get())
                 : records.specification(id).at("/process/env");
@@ -93,7 +93,7 @@ final class LinkVariables {
         }
         variables.add(prefix + "_NAME=" + link.name());
         environment.stream()
-                .filter(pair -> !USUAL.contains(pair.split("=", 2)[0]))
+                .filter(pair -> !STANDARD_VARIABLES.contains(pair.split("=", 2)[0]))
                 .forEach(pair -> variables.add(prefix + "_ENV_" + pair));
         return variables;
     }

@@ -15,19 +15,19 @@ import java.util.concurrent.locks.ReentrantLock;
 /// A buffer between the pump's thread, which must not wait, and one client, which may be slow. It loses no byte:
 /// when it is full, the pump stops reading.
 final class OutputBuffer {
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int CAPACITY_BYTES = 1 << 20;
 
     /// More than the pipes of an ended process hold: each of its two has at most 1 MiB (`fs.pipe-max-size`).
     /// A child that keeps writing must not fill the memory.
-    private static final int MOST_DRAINED_BYTES = 4 * MOST_BYTES;
+    private static final int DRAIN_CAPACITY_BYTES = 4 * CAPACITY_BYTES;
     /// A full [MemoryAccount] shrinks the buffer to this size.
     private static final int GUARANTEED_BYTES = 32 << 10;
     /// After the process has ended, there is also room for the content of two pipes of the default size.
     private static final int GUARANTEED_DRAINED_BYTES = 320 << 10;
     /// The objects around a piece, which may have a single byte.
-    private static final int PIECE_OVERHEAD_BYTES = 40;
+    private static final int CHUNK_OVERHEAD_BYTES = 40;
 
-    private static final String CUT_OFF =
+    private static final String TRUNCATION_NOTICE =
             "\npanal: the end of the output may be missing, because the daemon had no memory for it: read faster, or run fewer commands at once\n";
 
     private static final class Chunk {
@@ -42,20 +42,20 @@ final class OutputBuffer {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private final Queue<Chunk> pieces = new ArrayDeque<>();
-    private final Runnable drained;
+    private final Queue<Chunk> chunks = new ArrayDeque<>();
+    private final Runnable onSpaceAvailable;
     private final MemoryOwner owner = MemoryOwner.current();
     private final MemoryAccount.Claim memory = MemoryAccount.OF_DAEMON.open(owner, "the output");
     private int waitingBytes;
     private int resumeBelowBytes;
     private boolean full;
-    private int mostBytes = MOST_BYTES;
+    private int capacityBytes = CAPACITY_BYTES;
     private boolean ended;
     private boolean mayBeCutOff;
 
-    /// @param drained called when a full buffer has room again
-    OutputBuffer(Runnable drained) {
-        this.drained = drained;
+    /// @param onSpaceAvailable called when a full buffer has room again
+    OutputBuffer(Runnable onSpaceAvailable) {
+        this.onSpaceAvailable = onSpaceAvailable;
     }
 
     /// @return false if the buffer is full; the caller must then wait for `drained`
@@ -64,9 +64,9 @@ final class OutputBuffer {
             if (ended) {
                 return true;
             }
-            pieces.add(new Chunk(stream, Arrays.copyOf(bytes, length)));
-            waitingBytes += length + PIECE_OVERHEAD_BYTES;
-            resumeBelowBytes = Math.min(waitingBytes, MOST_BYTES) / 2;
+            chunks.add(new Chunk(stream, Arrays.copyOf(bytes, length)));
+            waitingBytes += length + CHUNK_OVERHEAD_BYTES;
+            resumeBelowBytes = Math.min(waitingBytes, CAPACITY_BYTES) / 2;
             // It stays full until `drained` is called: the other stream may be paused.
             full |= !claimRoom();
             memory.resize(waitingBytes);
@@ -79,10 +79,10 @@ final class OutputBuffer {
     ///
     /// A running process only has to wait, so its output leaves most of the account to other work.
     private boolean claimRoom() {
-        if (waitingBytes >= mostBytes) {
+        if (waitingBytes >= capacityBytes) {
             return false;
         }
-        if (mostBytes == MOST_DRAINED_BYTES) {
+        if (capacityBytes == DRAIN_CAPACITY_BYTES) {
             // The shim drops what is not read now, so only a user is refused, and never a backup's dump.
             boolean isGranted = !owner.isUser() || memory.tryResize(waitingBytes, GUARANTEED_DRAINED_BYTES);
             mayBeCutOff |= !isGranted;
@@ -96,17 +96,17 @@ final class OutputBuffer {
     /// does not read.
     void drain() {
         try (var _ = HeldLock.lock(lock)) {
-            mostBytes = MOST_DRAINED_BYTES;
+            capacityBytes = DRAIN_CAPACITY_BYTES;
             full = false;
         }
-        drained.run();
+        onSpaceAvailable.run();
     }
 
     /// Ends the output.
     void end() {
         try (var _ = HeldLock.lock(lock)) {
             if (mayBeCutOff && !ended) {
-                pieces.add(new Chunk(LogStream.STDERR, CUT_OFF.getBytes(StandardCharsets.UTF_8)));
+                chunks.add(new Chunk(LogStream.STDERR, TRUNCATION_NOTICE.getBytes(StandardCharsets.UTF_8)));
             }
             ended = true;
             changed.signalAll();
@@ -135,12 +135,12 @@ final class OutputBuffer {
     /// Drops waiting and future output, so that the process does not wait for a client that has left.
     void discard() {
         try (var _ = HeldLock.lock(lock)) {
-            pieces.clear();
+            chunks.clear();
             waitingBytes = 0;
             memory.close();
             end();
         }
-        drained.run();
+        onSpaceAvailable.run();
     }
 
     /// The next piece; an empty one marks the end.
@@ -148,11 +148,11 @@ final class OutputBuffer {
         boolean hasRoomAgain = false;
         Chunk piece;
         try (var _ = HeldLock.lockInterruptibly(lock)) {
-            while (pieces.isEmpty() && !ended) {
+            while (chunks.isEmpty() && !ended) {
                 changed.await();
             }
-            piece = pieces.isEmpty() ? new Chunk(LogStream.STDOUT, new byte[0]) : pieces.remove();
-            waitingBytes = Math.max(0, waitingBytes - piece.bytes.length - PIECE_OVERHEAD_BYTES);
+            piece = chunks.isEmpty() ? new Chunk(LogStream.STDOUT, new byte[0]) : chunks.remove();
+            waitingBytes = Math.max(0, waitingBytes - piece.bytes.length - CHUNK_OVERHEAD_BYTES);
             memory.resize(waitingBytes);
             if (full && waitingBytes < resumeBelowBytes) {
                 full = false;
@@ -160,7 +160,7 @@ final class OutputBuffer {
             }
         }
         if (hasRoomAgain) {
-            drained.run();
+            onSpaceAvailable.run();
         }
         return piece;
     }

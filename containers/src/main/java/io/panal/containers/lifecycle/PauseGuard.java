@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 
 /// A shell that thaws control groups if the daemon dies or stands still while it has them frozen.
 public final class PauseGuard implements AutoCloseable {
-    static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
+    static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final System.Logger LOG = System.getLogger(PauseGuard.class.getName());
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
 
     /// It sleeps because a dead daemon's request to freeze may still be under way.
-    private static final String GUARD = """
+    private static final String WATCHDOG_SCRIPT = """
             while word=$(timeout "$0" sh -c 'read -r word && echo "$word"'); do
                 [ "$word" = end ] && exit 0
             done
@@ -30,10 +30,10 @@ public final class PauseGuard implements AutoCloseable {
 
     private final Process shell;
 
-    PauseGuard(List<Path> groups, Duration silence) throws IOException {
+    PauseGuard(List<Path> cgroups, Duration heartbeatTimeout) throws IOException {
         List<String> command =
-                new ArrayList<>(List.of("setsid", "sh", "-c", GUARD, Double.toString(silence.toMillis() / 1000.0)));
-        groups.forEach(group -> command.add(group.toString()));
+                new ArrayList<>(List.of("setsid", "sh", "-c", WATCHDOG_SCRIPT, Double.toString(heartbeatTimeout.toMillis() / 1000.0)));
+        cgroups.forEach(group -> command.add(group.toString()));
         shell = new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -22,11 +22,11 @@ import java.util.zip.ZipException;
 /// container's programs would run.
 public final class PlainArchive extends FilterInputStream {
     private static final System.Logger LOG = System.getLogger(PlainArchive.class.getName());
-    private static final int LONGEST_MARK = 6;
-    private static final String GZIP = "1f8b";
-    private static final int PIECE = 1 << 16;
-    private static final int LONGEST_COMPLAINT = 500;
-    private static final String DAMAGED = "the compressed archive is damaged or incomplete";
+    private static final int MAGIC_BYTES_MAX = 6;
+    private static final String GZIP_MAGIC = "1f8b";
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final int STDERR_BYTES_MAX = 500;
+    private static final String DAMAGED_MESSAGE = "the compressed archive is damaged or incomplete";
 
     private final Optional<Decompressor> program;
 
@@ -43,12 +43,12 @@ public final class PlainArchive extends FilterInputStream {
         // Files of pzstd begin with a frame that readers skip.
         ZSTD("28b52ffd|5.2a4d18", "zstd", "zstd");
 
-        private final Pattern mark;
+        private final Pattern magic;
         private final String program;
         private final String debianPackage;
 
-        ExternalFormat(String mark, String program, String debianPackage) {
-            this.mark = Pattern.compile(mark);
+        ExternalFormat(String magic, String program, String debianPackage) {
+            this.magic = Pattern.compile(magic);
             this.program = program;
             this.debianPackage = debianPackage;
         }
@@ -59,19 +59,19 @@ public final class PlainArchive extends FilterInputStream {
     /// @param archive stays open; the decompression may have read beyond the archive's end
     /// @throws IOException if this host does not have the program
     public static PlainArchive of(InputStream archive) throws IOException {
-        var in = new BufferedInputStream(archive, PIECE);
-        in.mark(LONGEST_MARK);
-        String head = HexFormat.of().formatHex(in.readNBytes(LONGEST_MARK));
+        var in = new BufferedInputStream(archive, BUFFER_BYTES);
+        in.mark(MAGIC_BYTES_MAX);
+        String head = HexFormat.of().formatHex(in.readNBytes(MAGIC_BYTES_MAX));
         in.reset();
-        if (head.startsWith(GZIP)) {
+        if (head.startsWith(GZIP_MAGIC)) {
             try {
-                return new PlainArchive(new GZIPInputStream(in, PIECE), Optional.empty());
+                return new PlainArchive(new GZIPInputStream(in, BUFFER_BYTES), Optional.empty());
             } catch (EOFException | ZipException damaged) {
-                throw new IOException(DAMAGED, damaged);
+                throw new IOException(DAMAGED_MESSAGE, damaged);
             }
         }
         for (ExternalFormat kind : ExternalFormat.values()) {
-            if (kind.mark.matcher(head).lookingAt()) {
+            if (kind.magic.matcher(head).lookingAt()) {
                 Decompressor running = start(kind, in);
                 return new PlainArchive(running.process().getInputStream(), Optional.of(running));
             }
@@ -115,7 +115,7 @@ public final class PlainArchive extends FilterInputStream {
         try {
             count = super.read(bytes, start, length);
         } catch (EOFException | ZipException damaged) {
-            throw new IOException(DAMAGED, damaged);
+            throw new IOException(DAMAGED_MESSAGE, damaged);
         }
         if (count < 0 && program.isPresent()) {
             checkExitCode(program.get());
@@ -127,8 +127,8 @@ public final class PlainArchive extends FilterInputStream {
     private static void checkExitCode(Decompressor running) throws IOException {
         try {
             if (running.process().waitFor() != 0) {
-                byte[] complaint = running.process().getErrorStream().readNBytes(LONGEST_COMPLAINT);
-                throw new IOException(DAMAGED + ": " + new String(complaint, StandardCharsets.UTF_8).strip());
+                byte[] complaint = running.process().getErrorStream().readNBytes(STDERR_BYTES_MAX);
+                throw new IOException(DAMAGED_MESSAGE + ": " + new String(complaint, StandardCharsets.UTF_8).strip());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -21,7 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// Each change runs between two steps of the container's life, so no start and no other change overlaps it.
 final class PlanChanges {
     /// Parts of the specification's resources that [ContainerLimits] defines completely.
-    private static final List<String> WHOLE = List.of("memory", "cpu", "pids");
+    private static final List<String> REPLACED_RESOURCE_SECTIONS = List.of("memory", "cpu", "pids");
 
     private final Containerd containerd;
     private final ContainerRecords records;
@@ -75,7 +75,7 @@ final class PlanChanges {
     private void storeLimits(String id, ContainerLimits limits) throws IOException {
         var specification = (ObjectNode) records.specification(id);
         var resources = specification.withObjectProperty("linux").withObjectProperty("resources");
-        resources.remove(WHOLE);
+        resources.remove(REPLACED_RESOURCE_SECTIONS);
         RuntimeSpecification.limits(limits, host)
                 .properties()
                 .forEach(part -> resources.withObjectProperty(part.getKey()).setAll((ObjectNode) part.getValue()));

@@ -25,19 +25,19 @@ final class Reconciliation implements ContainerdEvents.Listener {
     private final ContainerTasks tasks;
     private final TrackedContainers tracked;
     private final Executions executions;
-    private final Consumer<ContainerEvent> tell;
+    private final Consumer<ContainerEvent> eventSink;
 
     Reconciliation(
             Containerd containerd,
             ContainerTasks tasks,
             TrackedContainers tracked,
             Executions executions,
-            Consumer<ContainerEvent> tell) {
+            Consumer<ContainerEvent> eventSink) {
         this.containerd = containerd;
         this.tasks = tasks;
         this.tracked = tracked;
         this.executions = executions;
-        this.tell = tell;
+        this.eventSink = eventSink;
     }
 
     /// Finds the containers of earlier daemons, and returns when their states agree with containerd's tasks.
@@ -116,7 +116,7 @@ final class Reconciliation implements ContainerdEvents.Listener {
                         || tasks.wasKilledForMemory(container).orElse(true))
                 .ifPresent(container -> {
                     container.markOutOfMemory();
-                    tell.accept(new ContainerEvent.OutOfMemory(id, at));
+                    eventSink.accept(new ContainerEvent.OutOfMemory(id, at));
                 });
     }
 

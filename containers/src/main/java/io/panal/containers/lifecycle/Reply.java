@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 public final class Reply implements AutoCloseable {
     private final String id;
     private final Runnable withdraw;
-    private final CountDownLatch given = new CountDownLatch(1);
+    private final CountDownLatch completed = new CountDownLatch(1);
     private volatile Outcome outcome = new LifeEffect.Done(false);
 
     Reply(String id, Runnable withdraw) {
@@ -19,7 +19,7 @@ public final class Reply implements AutoCloseable {
 
     void complete(Outcome response) {
         outcome = response;
-        given.countDown();
+        completed.countDown();
     }
 
     /// Waits for the answer to [Containers#watch].
@@ -27,7 +27,7 @@ public final class Reply implements AutoCloseable {
     /// @return the container's exit code
     /// @throws IOException if the awaited removal has failed, or the daemon stops
     public int exitCode() throws IOException, InterruptedException {
-        given.await();
+        completed.await();
         if (outcomeOrThrow() instanceof LifeEffect.Ended(int code)) {
             return code;
         }
@@ -39,9 +39,9 @@ public final class Reply implements AutoCloseable {
     /// @return false if the container was already as the request wants it
     boolean await() throws IOException {
         boolean interrupted = false;
-        while (given.getCount() > 0) {
+        while (completed.getCount() > 0) {
             try {
-                given.await();
+                completed.await();
             } catch (InterruptedException _) {
                 interrupted = true;
             }
@@ -55,7 +55,7 @@ public final class Reply implements AutoCloseable {
     /// As [#await], for a request that may take any time. After an interruption the request still goes on.
     boolean awaitUnlessInterrupted() throws IOException {
         try {
-            given.await();
+            completed.await();
             return await();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

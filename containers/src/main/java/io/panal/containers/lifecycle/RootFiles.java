@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 
 /// Runs work on the files of containers and images, on a thread whose root is their root.
 final class RootFiles {
-    private static final Duration END_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration EXIT_EVENT_TIMEOUT = Duration.ofSeconds(15);
 
     private final Containerd containerd;
     private final ContainersSettings settings;
@@ -97,7 +97,7 @@ final class RootFiles {
     /// Waits for the event of a container's end, which arrives shortly after the process has ended.
     private static void awaitExitEvent(CountDownLatch end, String id) throws ContainersException {
         try {
-            if (!end.await(END_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!end.await(EXIT_EVENT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw ContainersException.failure("containerd has not reported the end of %s".formatted(id));
             }
         } catch (InterruptedException _) {
@@ -170,8 +170,8 @@ final class RootFiles {
     /// The container's changes to its image, as a layer.
     ///
     /// @param parent the image's topmost snapshot; empty if there is none
-    ImageLayer diffToLayer(String id, String parent, ImageImport making) throws ContainersException {
-        return making.createDiffLayer(imageMounts(parent), fetchRootMounts(id));
+    ImageLayer diffToLayer(String id, String parent, ImageImport imageImport) throws ContainersException {
+        return imageImport.createDiffLayer(imageMounts(parent), fetchRootMounts(id));
     }
 
     /// The directories with the container's own files and its image's layers.
@@ -228,7 +228,7 @@ final class RootFiles {
                 .orElse("");
     }
 
-    private <T> T runWithMounts(List<Mount> mounts, Map<MountPlan, Path> further, NetworkNamespace.NamespaceAction<T> work)
+    private <T> T runWithMounts(List<Mount> mounts, Map<MountPlan, Path> mountSources, NetworkNamespace.NamespaceAction<T> work)
             throws IOException {
         var root = Files.createTempDirectory(Files.createDirectories(settings.run()), "root-");
         try {
@@ -236,13 +236,13 @@ final class RootFiles {
             for (var mount : mounts) {
                 all.add(toRootMount(mount));
             }
-            for (var each : further.entrySet()) {
+            for (var extraMount : mountSources.entrySet()) {
                 // The order matters, because a volume may be mounted inside another one.
-                boolean isDirectory = Files.isDirectory(each.getValue());
-                var target = Path.of(each.getKey().target());
+                boolean isDirectory = Files.isDirectory(extraMount.getValue());
+                var target = Path.of(extraMount.getKey().target());
                 boolean _ = PrivateRoot.run(root, all, () -> Files.exists(target) || createMountPoint(target, isDirectory));
-                boolean isReadOnly = MountPlan.isReadOnly(each.getKey());
-                all.add(new PrivateRoot.Mount("bind", each.getValue().toString(), target.toString(), isReadOnly, ""));
+                boolean isReadOnly = MountPlan.isReadOnly(extraMount.getKey());
+                all.add(new PrivateRoot.Mount("bind", extraMount.getValue().toString(), target.toString(), isReadOnly, ""));
             }
             return PrivateRoot.run(root, all, work);
         } finally {

@@ -39,8 +39,8 @@ public final class RuntimeWatch {
     private final Containerd containerd;
     private final TrackedContainers tracked;
     /// The length of the silence, by container.
-    private final Map<String, Stopwatch> silent = new HashMap<>();
-    private final Map<Condition, Deadline> killed = new LinkedHashMap<>();
+    private final Map<String, Stopwatch> unresponsiveSince = new HashMap<>();
+    private final Map<Condition, Deadline> killedShimReports = new LinkedHashMap<>();
 
     private record Suspect(Container container, ProcessStatus process) {}
 
@@ -57,8 +57,8 @@ public final class RuntimeWatch {
                     "containerd does not respond, so no container starts or stops",
                     Remedy.KILL_CONTAINERD.text(containerd.socket().resolveSibling("containerd.pid"))));
         }
-        killed.values().removeIf(Deadline::isOver);
-        List<Condition> found = new ArrayList<>(killed.keySet());
+        killedShimReports.values().removeIf(Deadline::isOver);
+        List<Condition> found = new ArrayList<>(killedShimReports.keySet());
         List<Suspect> suspects = new ArrayList<>();
         for (TrackedContainer container : tracked.all()) {
             findSuspect(container.view()).ifPresent(suspects::add);
@@ -70,7 +70,7 @@ public final class RuntimeWatch {
             }
         }
         Map<String, Suspect> hanging = suspects.isEmpty() ? Map.of() : findUnresponsive(suspects);
-        silent.keySet().retainAll(hanging.keySet());
+        unresponsiveSince.keySet().retainAll(hanging.keySet());
         hanging.values().forEach(suspect -> found.add(reportOrKillShim(suspect)));
         return found;
     }
@@ -82,7 +82,7 @@ public final class RuntimeWatch {
         }
         return ProcessStatus.of(running.pid())
                 .filter(process -> process.hasEnded()
-                        || silent.containsKey(container.id())
+                        || unresponsiveSince.containsKey(container.id())
                         || ProcessStatus.of(process.parent())
                                 .filter(ProcessStatus::isHeld)
                                 .isPresent())
@@ -125,13 +125,13 @@ public final class RuntimeWatch {
                 .filter(parent ->
                         OrphanedShims.containerIdOf(parent, containerd.socket()).isPresent());
         boolean isOverdue =
-                silent.computeIfAbsent(container.id(), _ -> Stopwatch.start()).hasReached(KILL_DELAY);
+                unresponsiveSince.computeIfAbsent(container.id(), _ -> Stopwatch.start()).hasReached(KILL_DELAY);
         if (isOverdue && suspect.process().hasEnded() && shim.isPresent()) {
             LOG.log(WARNING, () -> "killed the silent shim of a container that has ended id=" + container.id());
             shim.get().destroyForcibly();
             Condition ended = containerWarning(
                     container, "the shim of container %s hung after the container had ended", Remedy.SHIM_KILLED.text());
-            killed.put(ended, Deadline.after(RETENTION));
+            killedShimReports.put(ended, Deadline.after(RETENTION));
             return ended;
         }
         return containerWarning(
@@ -141,8 +141,8 @@ public final class RuntimeWatch {
     }
 
     /// @param cause a format for the container's name
-    private static Condition containerWarning(Container container, String cause, String cure) {
-        return Condition.warning(Kind.RUNTIME, cause.formatted(container.plan().name()), cure)
+    private static Condition containerWarning(Container container, String cause, String remedy) {
+        return Condition.warning(Kind.RUNTIME, cause.formatted(container.plan().name()), remedy)
                 .withSubject(container.id());
     }
 }

@@ -16,7 +16,7 @@ public final class Signals {
             "PROF", "WINCH", "IO", "PWR", "SYS");
 
     private static final Map<String, String> SYNONYMS = Map.of("CLD", "CHLD", "IOT", "ABRT", "POLL", "IO");
-    private static final int LAST = 64;
+    private static final int SIGNAL_MAX = 64;
     private static final int FIRST_REALTIME = 34;
 
     private Signals() {}
@@ -27,7 +27,7 @@ public final class Signals {
     public static int parse(String text) throws ContainersException {
         if (text.matches("[-+]?[0-9]{1,9}") && Integer.parseInt(text) != 0) {
             int number = Integer.parseInt(text);
-            if (number < 0 || number > LAST) {
+            if (number < 0 || number > SIGNAL_MAX) {
                 throw ContainersException.invalid("the linux daemon does not support signal " + number);
             }
             return number;
@@ -35,7 +35,7 @@ public final class Signals {
         var name = text.toUpperCase(Locale.ROOT).replaceFirst("^SIG", "");
         if (name.matches("RTMIN(\\+([1-9]|1[0-5]))?|RTMAX(-([1-9]|1[0-4]))?")) {
             int offset = name.length() > 5 ? Integer.parseInt(name.substring(5)) : 0;
-            return (name.startsWith("RTMIN") ? FIRST_REALTIME : LAST) + offset;
+            return (name.startsWith("RTMIN") ? FIRST_REALTIME : SIGNAL_MAX) + offset;
         }
         int number = NAMES.indexOf(SYNONYMS.getOrDefault(name, name));
         if (number <= 0) {

@@ -113,26 +113,26 @@ public record Statistics(Instant at, Cpu cpu, Memory memory, long pids, long pid
     }
 
     private static Statistics of(Instant at, io.panal.containerd.cgroups2.Metrics metrics, Map<String, Long> details) {
-        var processor = metrics.getCpu();
-        var moved = new ArrayList<BlockIoCounter>();
+        var cpu = metrics.getCpu();
+        var ioCounters = new ArrayList<BlockIoCounter>();
         for (var entry : metrics.getIo().getUsageList()) {
-            moved.add(new BlockIoCounter(entry.getMajor(), entry.getMinor(), "read", entry.getRbytes()));
-            moved.add(new BlockIoCounter(entry.getMajor(), entry.getMinor(), "write", entry.getWbytes()));
+            ioCounters.add(new BlockIoCounter(entry.getMajor(), entry.getMinor(), "read", entry.getRbytes()));
+            ioCounters.add(new BlockIoCounter(entry.getMajor(), entry.getMinor(), "write", entry.getWbytes()));
         }
         return new Statistics(
                 at,
                 new Cpu(
-                        processor.getUsageUsec() * NANOS_PER_MICRO,
-                        processor.getSystemUsec() * NANOS_PER_MICRO,
-                        processor.getUserUsec() * NANOS_PER_MICRO,
+                        cpu.getUsageUsec() * NANOS_PER_MICRO,
+                        cpu.getSystemUsec() * NANOS_PER_MICRO,
+                        cpu.getUserUsec() * NANOS_PER_MICRO,
                         List.of(),
-                        processor.getNrPeriods(),
-                        processor.getNrThrottled(),
-                        processor.getThrottledUsec() * NANOS_PER_MICRO),
+                        cpu.getNrPeriods(),
+                        cpu.getNrThrottled(),
+                        cpu.getThrottledUsec() * NANOS_PER_MICRO),
                 new Memory(
                         metrics.getMemory().getUsage(), 0, metrics.getMemory().getUsageLimit(), details),
                 metrics.getPids().getCurrent(),
                 metrics.getPids().getLimit(),
-                new BlockIo(moved, List.of()));
+                new BlockIo(ioCounters, List.of()));
     }
 }

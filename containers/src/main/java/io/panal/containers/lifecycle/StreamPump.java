@@ -27,17 +27,17 @@ import java.util.concurrent.locks.LockSupport;
 /// watches and closes descriptors, so none is used after the kernel has given its number to another file.
 final class StreamPump implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(StreamPump.class.getName());
-    private static final int PIECE_BYTES = 64 << 10;
-    private static final int PIECES_AT_A_TIME = 4;
+    private static final int CHUNK_BYTES = 64 << 10;
+    private static final int CHUNKS_PER_POLL = 4;
 
     /// A pipe holds at most 1 MiB (`fs.pipe-max-size`).
-    private static final int PIECES_OF_A_PIPE = (1 << 20) / PIECE_BYTES;
+    private static final int CHUNKS_PER_PIPE_MAX = (1 << 20) / CHUNK_BYTES;
 
     /// A read of this size shows a process that writes large amounts. Its pipe then grows, and fills for a moment
     /// before the next read, so that four threads are not woken for each of its pieces.
     private static final int BULK_BYTES = 16 << 10;
 
-    private static final int BULK_PIPE_BYTES = PIECES_AT_A_TIME * PIECE_BYTES;
+    private static final int BULK_PIPE_BYTES = CHUNKS_PER_POLL * CHUNK_BYTES;
 
     /// A log that gets so much in so short a time would fill the usual pipe while the daemon restarts.
     private static final int BUSY_BYTES = 8 << 10;
@@ -45,7 +45,7 @@ final class StreamPump implements AutoCloseable {
     private static final Duration BUSY_PERIOD = Duration.ofSeconds(5);
     /// Root in a container shares 64 MiB of pipes with this process, and gets tiny ones beyond that
     /// (`fs.pipe-user-pages-soft` in pipe(7)). So not every log can have the largest pipe.
-    private static final int MOST_LARGEST_PIPES = 24;
+    private static final int LARGEST_PIPES_MAX = 24;
 
     /// Receives bytes on the pump's thread, so it must not wait.
     interface Sink {
@@ -104,7 +104,7 @@ final class StreamPump implements AutoCloseable {
         void finish() {
             enqueue(() -> {
                 if (sources.get(descriptor) == this) {
-                    for (int i = 0; i < PIECES_OF_A_PIPE && transferChunk(this); i++) {}
+                    for (int i = 0; i < CHUNKS_PER_PIPE_MAX && transferChunk(this); i++) {}
                     end(this);
                 }
             });
@@ -122,11 +122,11 @@ final class StreamPump implements AutoCloseable {
 
     private final Epoll epoll = new Epoll();
     private final Map<Integer, Source> sources = new HashMap<>();
-    private final Map<Integer, Runnable> waiting = new HashMap<>();
+    private final Map<Integer, Runnable> writableCallbacks = new HashMap<>();
     private final Queue<Command> commands = new ConcurrentLinkedQueue<>();
     private final Arena arena = Arena.ofShared();
-    private final MemorySegment piece = arena.allocate(PIECE_BYTES);
-    private final byte[] bytes = new byte[PIECE_BYTES];
+    private final MemorySegment nativeBuffer = arena.allocate(CHUNK_BYTES);
+    private final byte[] bytes = new byte[CHUNK_BYTES];
     private final LogLines lines = new LogLines();
     private final Thread thread;
     private volatile boolean closing;
@@ -156,10 +156,10 @@ final class StreamPump implements AutoCloseable {
         return source;
     }
 
-    /// Calls `then` once, on the pump's thread, when the descriptor has room.
-    void whenWritable(int descriptor, Runnable then) {
+    /// Calls `callback` once, on the pump's thread, when the descriptor has room.
+    void whenWritable(int descriptor, Runnable callback) {
         enqueue(() -> {
-            boolean known = waiting.put(descriptor, then) != null;
+            boolean known = writableCallbacks.put(descriptor, callback) != null;
             if (known) {
                 epoll.rearm(descriptor, Epoll.WRITABLE);
             } else {
@@ -171,7 +171,7 @@ final class StreamPump implements AutoCloseable {
     /// Closes a descriptor that was passed to [#whenWritable], after all earlier commands.
     void closeWritable(int descriptor) {
         enqueue(() -> {
-            if (waiting.remove(descriptor) != null) {
+            if (writableCallbacks.remove(descriptor) != null) {
                 epoll.remove(descriptor);
             }
             NamedPipes.close(descriptor);
@@ -199,7 +199,7 @@ final class StreamPump implements AutoCloseable {
         while (!closing) {
             try {
                 if (isFilling && !isBehind) {
-                    LockSupport.parkNanos(BurstDetector.GATHERING.toNanos());
+                    LockSupport.parkNanos(BurstDetector.BATCH_DELAY.toNanos());
                 }
                 isFilling = false;
                 isBehind = false;
@@ -215,19 +215,19 @@ final class StreamPump implements AutoCloseable {
             }
         }
         sources.keySet().forEach(NamedPipes::close);
-        waiting.keySet().forEach(NamedPipes::close);
+        writableCallbacks.keySet().forEach(NamedPipes::close);
     }
 
     private void onReady(int descriptor) throws IOException {
         var source = sources.get(descriptor);
         if (source == null) {
-            var then = waiting.get(descriptor);
+            var then = writableCallbacks.get(descriptor);
             if (then != null) {
                 then.run();
             }
             return;
         }
-        for (int i = 0; i < PIECES_AT_A_TIME && !source.paused; i++) {
+        for (int i = 0; i < CHUNKS_PER_POLL && !source.paused; i++) {
             if (!transferChunk(source)) {
                 return;
             }
@@ -239,7 +239,7 @@ final class StreamPump implements AutoCloseable {
     private boolean transferChunk(Source source) throws IOException {
         int count;
         try {
-            count = NamedPipes.read(source.descriptor, piece);
+            count = NamedPipes.read(source.descriptor, nativeBuffer);
         } catch (KernelException failed) {
             LOG.log(Level.WARNING, "cannot read from " + source.path, failed);
             count = 0;
@@ -256,7 +256,7 @@ final class StreamPump implements AutoCloseable {
             source.isEnlarged = source.isEnlarged || NamedPipes.enlarge(source.descriptor, BULK_PIPE_BYTES);
             isFilling |= source.isEnlarged;
         }
-        MemorySegment.copy(piece, ValueLayout.JAVA_BYTE, 0, bytes, 0, count);
+        MemorySegment.copy(nativeBuffer, ValueLayout.JAVA_BYTE, 0, bytes, 0, count);
         if (!source.sink.onBytes(bytes, count)) {
             source.paused = true;
             // The descriptor must be removed, because the kernel would otherwise report the end of input again and
@@ -267,7 +267,7 @@ final class StreamPump implements AutoCloseable {
     }
 
     private void enlargeIfBusy(Source source, int count) {
-        if (source.isLargest || largestPipes >= MOST_LARGEST_PIPES || !source.sink.outlivesDaemon()) {
+        if (source.isLargest || largestPipes >= LARGEST_PIPES_MAX || !source.sink.outlivesDaemon()) {
             return;
         }
         if (source.periodEnd.isOver()) {
@@ -275,7 +275,7 @@ final class StreamPump implements AutoCloseable {
             source.recentBytes = 0;
         }
         source.recentBytes += count;
-        if (source.recentBytes >= BUSY_BYTES && NamedPipes.enlarge(source.descriptor, PIECES_OF_A_PIPE * PIECE_BYTES)) {
+        if (source.recentBytes >= BUSY_BYTES && NamedPipes.enlarge(source.descriptor, CHUNKS_PER_PIPE_MAX * CHUNK_BYTES)) {
             source.isLargest = true;
             source.isEnlarged = true;
             largestPipes++;

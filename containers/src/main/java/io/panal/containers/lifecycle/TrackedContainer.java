@@ -31,10 +31,10 @@ import tools.jackson.databind.json.JsonMapper;
 /// Only its [LifeLoop] changes the state. It holds the lock during each step, and so do changes of the plan; reading
 /// needs none.
 final class TrackedContainer {
-    private static final int ENTRY_TIMEOUT_SECONDS = 20;
+    private static final int EXEC_START_TIMEOUT_SECONDS = 20;
     private static final System.Logger LOG = System.getLogger(TrackedContainer.class.getName());
-    private static final String STATE = "state.json";
-    private static final String HEALTH = "health.json";
+    private static final String STATE_FILE = "state.json";
+    private static final String HEALTH_FILE = "health.json";
 
     final ReentrantLock lock = new ReentrantLock(true);
     /// Written during a pause that the daemon makes for itself, and read by those who wait for its end.
@@ -46,10 +46,10 @@ final class TrackedContainer {
     final ContainerOutput output;
     final LifeLoop life;
 
-    private final ReentrantReadWriteLock entries = new ReentrantReadWriteLock(true);
+    private final ReentrantReadWriteLock execStartLock = new ReentrantReadWriteLock(true);
     private volatile ContainerPlan plan;
     private volatile LifeRecord record;
-    private volatile CountDownLatch ended = new CountDownLatch(1);
+    private volatile CountDownLatch exitLatch = new CountDownLatch(1);
     private volatile Optional<Health> health;
     private volatile boolean outOfMemory;
     private volatile List<Mount> mounts = List.of();
@@ -63,9 +63,9 @@ final class TrackedContainer {
         this.directory = directory;
         this.output = output;
         // This daemon decides anew about a restart.
-        this.record = readJsonFile(STATE, LifeRecord.class).orElse(LifeRecord.NEW).withoutPendingRestart();
+        this.record = readJsonFile(STATE_FILE, LifeRecord.class).orElse(LifeRecord.NEW).withoutPendingRestart();
         // The health is not flushed, so an empty file is normal after a power failure.
-        this.health = directory.resolve(HEALTH).toFile().length() == 0 ? Optional.empty() : readJsonFile(HEALTH, Health.class);
+        this.health = directory.resolve(HEALTH_FILE).toFile().length() == 0 ? Optional.empty() : readJsonFile(HEALTH_FILE, Health.class);
         this.life = new LifeLoop(this, record, lifecycle);
     }
 
@@ -95,8 +95,8 @@ final class TrackedContainer {
         return mounts;
     }
 
-    void cacheMounts(List<Mount> known) {
-        mounts = known;
+    void cacheMounts(List<Mount> rootMounts) {
+        mounts = rootMounts;
     }
 
     Optional<InputPipe> input() {
@@ -117,7 +117,7 @@ final class TrackedContainer {
 
     /// Opens at the end of the present process.
     CountDownLatch exitLatch() {
-        return ended;
+        return exitLatch;
     }
 
     boolean wasOutOfMemory() {
@@ -137,7 +137,7 @@ final class TrackedContainer {
 
     /// Starts another process in the container, which [#freeze] waits for.
     Execution startExec(NetworkNamespace.NamespaceAction<Execution> start) throws IOException {
-        try (var _ = HeldLock.lock(entries.readLock())) {
+        try (var _ = HeldLock.lock(execStartLock.readLock())) {
             return start.run();
         }
     }
@@ -146,7 +146,7 @@ final class TrackedContainer {
     /// thaws nothing while it waits for that.
     void freeze(ContainerTasks tasks) throws IOException {
         try {
-            if (!entries.writeLock().tryLock(ENTRY_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            if (!execStartLock.writeLock().tryLock(EXEC_START_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IOException(
                         "cannot pause container %s while a process starts in it: try again".formatted(id()));
             }
@@ -156,7 +156,7 @@ final class TrackedContainer {
         try {
             tasks.pause(id());
         } finally {
-            entries.writeLock().unlock();
+            execStartLock.writeLock().unlock();
         }
     }
 
@@ -165,21 +165,21 @@ final class TrackedContainer {
         boolean begins = next.state().isRunning() && !state().isRunning();
         try {
             if (begins && plan.host().health().isPresent()) {
-                updateHealth(Health.FRESH);
+                updateHealth(Health.INITIAL);
             }
             // containerd tells the next daemon of a pause, and a flush would prolong each pause for a backup.
             if (!next.differsOnlyInPause(record)) {
-                new DurableFile(directory.resolve(STATE))
+                new DurableFile(directory.resolve(STATE_FILE))
                         .writeSmallJson(JsonMapper.shared().writeValueAsBytes(next));
             }
         } finally {
             if (begins) {
                 outOfMemory = false;
-                ended = new CountDownLatch(1);
+                exitLatch = new CountDownLatch(1);
             }
             record = next;
             if (!next.state().isRunning()) {
-                ended.countDown();
+                exitLatch.countDown();
             }
         }
     }
@@ -192,8 +192,8 @@ final class TrackedContainer {
     void updateHealth(Health next) throws IOException {
         health = Optional.of(next);
         Path draft = Files.write(
-                directory.resolve(HEALTH + ".new"), JsonMapper.shared().writeValueAsBytes(next));
-        Files.move(draft, directory.resolve(HEALTH), StandardCopyOption.ATOMIC_MOVE);
+                directory.resolve(HEALTH_FILE + ".new"), JsonMapper.shared().writeValueAsBytes(next));
+        Files.move(draft, directory.resolve(HEALTH_FILE), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /// A damaged file counts as missing: containerd still knows whether the container runs.

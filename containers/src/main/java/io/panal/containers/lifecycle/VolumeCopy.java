@@ -32,10 +32,10 @@ import java.util.Optional;
 final class VolumeCopy {
     private static final System.Logger LOG = System.getLogger(VolumeCopy.class.getName());
     private static final Path ROOT = Path.of("/");
-    private static final String IMAGE = "image";
-    private static final String VOLUME = "volume";
+    private static final String IMAGE_MOUNT_POINT = "image";
+    private static final String VOLUME_MOUNT_POINT = "volume";
     /// Exists beside a volume's directory until the copy is on the disk.
-    private static final String UNFINISHED = "filling";
+    private static final String UNFINISHED_MARKER = "filling";
 
     /// Finds the directories of the image's layers, topmost first. Called only if a volume needs them.
     interface Layers {
@@ -65,11 +65,11 @@ final class VolumeCopy {
             return;
         }
         var data = Path.of(volume.source());
-        var from = ROOT.resolve(IMAGE).resolve(inside.get());
+        var from = ROOT.resolve(IMAGE_MOUNT_POINT).resolve(inside.get());
         // A class cannot be loaded from the host's directories after the root has changed.
         DurableFile unfinished = unfinishedMarker(volume);
         var copying =
-                new CopyVisitor(from, ROOT.resolve(VOLUME), volume.subpathOrEmpty().isEmpty() && Files.exists(unfinished.path()));
+                new CopyVisitor(from, ROOT.resolve(VOLUME_MOUNT_POINT), volume.subpathOrEmpty().isEmpty() && Files.exists(unfinished.path()));
         var use = new Object();
         mounts.acquire(data, use);
         try {
@@ -146,7 +146,7 @@ final class VolumeCopy {
     }
 
     private static DurableFile unfinishedMarker(MountPlan.Volume volume) {
-        return new DurableFile(Path.of(volume.source()).resolveSibling(UNFINISHED));
+        return new DurableFile(Path.of(volume.source()).resolveSibling(UNFINISHED_MARKER));
     }
 
     /// The directory that a target leads to, relative to the root and without links; empty if there is none.
@@ -157,11 +157,11 @@ final class VolumeCopy {
 
     private static void mountImageAndVolume(List<Path> layers, MountPlan.Volume volume, Path root) throws IOException {
         HostMounts.mount("tmpfs", "tmpfs", root, List.of("size=4k"));
-        HostMounts.mountLayers(layers, Files.createDirectory(root.resolve(IMAGE)));
+        HostMounts.mountLayers(layers, Files.createDirectory(root.resolve(IMAGE_MOUNT_POINT)));
         if (volume.subpathOrEmpty().isEmpty()) {
-            HostMounts.mount("none", volume.source(), Files.createDirectory(root.resolve(VOLUME)), List.of("bind"));
+            HostMounts.mount("none", volume.source(), Files.createDirectory(root.resolve(VOLUME_MOUNT_POINT)), List.of("bind"));
         } else {
-            HostMounts.bindBelow(Path.of(volume.source()), volume.subpathOrEmpty(), root.resolve(VOLUME));
+            HostMounts.bindBelow(Path.of(volume.source()), volume.subpathOrEmpty(), root.resolve(VOLUME_MOUNT_POINT));
         }
     }
 
@@ -186,7 +186,7 @@ final class VolumeCopy {
         private final Path from;
         private final Path to;
         /// The copies of files with several names, by device and inode.
-        private final Map<List<Long>, Path> linked = new HashMap<>();
+        private final Map<List<Long>, Path> hardLinkTargets = new HashMap<>();
         /// Whether an earlier copy may have left files that are too short.
         private final boolean isRepair;
 
@@ -218,7 +218,7 @@ if (isLeftIncomplete) {
                 return false;
             } else if (file.facts().isRegular()) {
                 Path first = file.inode().links() > 1
-                        ? linked.putIfAbsent(
+                        ? hardLinkTargets.putIfAbsent(
                                 List.of(file.inode().device(), file.inode().number()), target)
                         : null;
                 if (first != null) {

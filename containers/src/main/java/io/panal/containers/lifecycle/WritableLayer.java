@@ -23,10 +23,10 @@ import java.util.TreeMap;
 /// @param upper the directory with the container's changes
 /// @param lower the directories of its image's layers, topmost first
 record WritableLayer(Path upper, List<Path> lower) {
-    private static final int DEVICE = 0020000;
-    private static final int KIND = 0170000;
+    private static final int CHARACTER_DEVICE = 0020000;
+    private static final int FILE_TYPE_MASK = 0170000;
     /// Files that Panal creates for the runtime at each start. dockerd keeps them in a layer of their own.
-    private static final Set<String> OURS = Set.of(
+    private static final Set<String> RUNTIME_PATHS = Set.of(
             "/.dockerenv",
             "/dev",
             "/dev/console",
@@ -53,7 +53,7 @@ record WritableLayer(Path upper, List<Path> lower) {
         Map<String, FileChange.Kind> found = new TreeMap<>();
         FileTrees.walk(FileNames.bytes(upper.toString()), (path, file) -> {
             String name = "/" + FileNames.text(path);
-            if (path.length > 0 && !OURS.contains(name)) {
+            if (path.length > 0 && !RUNTIME_PATHS.contains(name)) {
                 // The name is copied for the list of parents, the result and the answer.
                 budget.spend(name, name, name, name);
                 found.put(name, kind(path, file.facts()));
@@ -112,6 +112,6 @@ record WritableLayer(Path upper, List<Path> lower) {
     }
 
     private static boolean isWhiteout(FileHandle.Facts facts) {
-        return (facts.mode() & KIND) == DEVICE && facts.major() == 0 && facts.minor() == 0;
+        return (facts.mode() & FILE_TYPE_MASK) == CHARACTER_DEVICE && facts.major() == 0 && facts.minor() == 0;
     }
 }

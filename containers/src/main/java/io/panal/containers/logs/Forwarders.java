@@ -27,10 +27,10 @@ import java.util.stream.Stream;
 public final class Forwarders implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Forwarders.class.getName());
     /// A receiver's restart is no problem.
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration STALL_THRESHOLD = Duration.ofSeconds(20);
     /// For so long after its last line, a container that has ended counts like one that runs.
-    private static final Duration RECENT = Duration.ofMinutes(1);
-    private static final Duration LOSS_SHOWN = Duration.ofMinutes(10);
+    private static final Duration RECENT_PERIOD = Duration.ofMinutes(1);
+    private static final Duration LOSS_REPORT_DURATION = Duration.ofMinutes(10);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
     private static final int CONDITIONS_MAX = 4;
 
@@ -41,7 +41,7 @@ public final class Forwarders implements AutoCloseable {
     private final Map<String, ActiveForwarder> running = new ConcurrentHashMap<>();
     private final Map<String, Loss> losses = new ConcurrentHashMap<>();
     /// Thousands of ended logs may wait for one receiver, so they take turns.
-    private final Map<String, ReentrantLock> turns = new ConcurrentHashMap<>();
+    private final Map<String, ReentrantLock> backlogLocks = new ConcurrentHashMap<>();
 
     /// Forwards the lines of a container that runs. Release 0.2.0 has stored no position, and has sent what is
     /// there.
@@ -79,7 +79,7 @@ public final class Forwarders implements AutoCloseable {
                 work.run();
             } else if (!work.isDone()) {
                 try (var _ = HeldLock.lockInterruptibly(
-                        turns.computeIfAbsent(receiverName(work.plan), _ -> new ReentrantLock(true)))) {
+                        backlogLocks.computeIfAbsent(receiverName(work.plan), _ -> new ReentrantLock(true)))) {
                     work.run();
                 }
             }
@@ -98,7 +98,7 @@ public final class Forwarders implements AutoCloseable {
     /// A line that is on its way may finish, because it would otherwise be sent twice.
     private static void stop(ActiveForwarder forwarder) {
         forwarder.forwarding().isStopped = true;
-        if (forwarder.forwarding().waiting.isEmpty()) {
+        if (forwarder.forwarding().lineWaitTime.isEmpty()) {
             forwarder.thread().interrupt();
         }
     }
@@ -120,7 +120,7 @@ public final class Forwarders implements AutoCloseable {
         Interrupts.runOrReturn(() -> {
             if (forwarder != null && !forwarder.thread().join(DRAIN_TIMEOUT)) {
                 Thread.startVirtualThread(() -> Interrupts.runOrReturn(() -> {
-                    boolean _ = forwarder.thread().join(RECENT);
+                    boolean _ = forwarder.thread().join(RECENT_PERIOD);
                     abandon(container);
                 }));
             }
@@ -146,7 +146,7 @@ public final class Forwarders implements AutoCloseable {
                 .formatted(plan.sender().name(), receiverName(plan), reason);
         Condition condition = Condition.warning(Condition.Kind.RUNTIME, cause, Remedy.MEND_LOG_RECEIVER.text())
                 .withSubject("skipped " + receiverName(plan));
-        if (losses.put(receiverName(plan), new Loss(condition, Deadline.after(LOSS_SHOWN))) == null) {
+        if (losses.put(receiverName(plan), new Loss(condition, Deadline.after(LOSS_REPORT_DURATION))) == null) {
             LOG.log(Level.ERROR, cause);
         }
     }
@@ -157,11 +157,11 @@ public final class Forwarders implements AutoCloseable {
         Map<String, List<LogForwarding>> byReceiver = running.values().stream()
                 .collect(Collectors.groupingBy(
                         ActiveForwarder::receiver, Collectors.mapping(ActiveForwarder::forwarding, Collectors.toList())));
-        turns.keySet().retainAll(byReceiver.keySet());
+        backlogLocks.keySet().retainAll(byReceiver.keySet());
         if (running.values().stream().anyMatch(forwarder -> forwarder.forwarding().localPort != 0)) {
             Set<Integer> ports = Receivers.findStalledPorts();
             running.values()
-                    .forEach(forwarder -> forwarder.forwarding().isUnanswered = ports.contains(forwarder.forwarding().localPort));
+                    .forEach(forwarder -> forwarder.forwarding().isConnectionStalled = ports.contains(forwarder.forwarding().localPort));
         }
         return Stream.concat(
                         byReceiver.values().stream().flatMap(group -> findStallCondition(group).stream()),
@@ -174,9 +174,9 @@ public final class Forwarders implements AutoCloseable {
     /// Old tasks may wait at an address that has been corrected since, which is only a note.
     private static Optional<Condition> findStallCondition(List<LogForwarding> group) {
         Optional<LogForwarding> stuck = group.stream()
-                .filter(work -> work.isUnanswered
-                        || work.waiting
-                                .filter(time -> time.hasReached(PATIENCE))
+                .filter(work -> work.isConnectionStalled
+                        || work.lineWaitTime
+                                .filter(time -> time.hasReached(STALL_THRESHOLD))
                                 .isPresent())
                 .min(Comparator.comparing((LogForwarding work) -> work.log.isEnded())
                         .thenComparing(work -> work.plan.sender().name()));
@@ -197,7 +197,7 @@ public final class Forwarders implements AutoCloseable {
     private static boolean isRecent(LogForwarding work) {
         return !work.log.isEnded()
                 || work.log.path().toFile().lastModified()
-                        > Instant.now().minus(RECENT).toEpochMilli();
+                        > Instant.now().minus(RECENT_PERIOD).toEpochMilli();
     }
 
     /// The next daemon goes on.

@@ -21,18 +21,18 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 /// The directory with the log of one removed task. It has its container's id as name, and counts once it has its
 /// record. At first it has links to the container's files, later [one packed file][PackedLogs].
 final class KeptLog implements LogRetention.Log {
-    private static final String RECORD = "task.json";
-    private static final String PACKED = "log.zip";
+    private static final String DESCRIPTION_FILE = "task.json";
+    private static final String PACKED_FILE = "log.zip";
     private static final int BLOCK_BYTES = 4096;
     /// Nobody appends to a kept log.
-    private static final LogLines UNUSED = new LogLines();
+    private static final LogLines UNUSED_BUFFER = new LogLines();
 
     record Description(KeptTask task, LogPlan plan, Instant removedAt) {}
 
     private final Path directory;
     private final KeptTask task;
     private final Instant removedAt;
-    private final ReentrantReadWriteLock plainFiles = new ReentrantReadWriteLock();
+    private final ReentrantReadWriteLock plainFilesLock = new ReentrantReadWriteLock();
     private volatile long bytes;
     private volatile boolean isSettled;
 
@@ -62,7 +62,7 @@ final class KeptLog implements LogRetention.Log {
                 Files.copy(file, directory.resolve(file.getFileName()));
             }
         }
-        Files.write(directory.resolve(RECORD), Codec.JSON.write(description));
+        Files.write(directory.resolve(DESCRIPTION_FILE), Codec.JSON.write(description));
     }
 
     /// A plan's attributes may be large, so it is read for each use.
@@ -70,7 +70,7 @@ final class KeptLog implements LogRetention.Log {
     /// @return empty if the directory is unfinished or deleted
     static Optional<Description> readDescription(Path directory) throws IOException {
         try {
-            byte[] json = Files.readAllBytes(directory.resolve(RECORD));
+            byte[] json = Files.readAllBytes(directory.resolve(DESCRIPTION_FILE));
             return json.length == 0 ? Optional.empty() : Optional.of(Codec.JSON.read(json, Description.class));
         } catch (NoSuchFileException | Codec.Malformed _) {
             return Optional.empty();
@@ -78,7 +78,7 @@ final class KeptLog implements LogRetention.Log {
     }
 
     static LogFile file(Path directory, LogPlan plan) {
-        return new LogFile(directory.resolve(directory.getFileName() + "-json.log"), plan, UNUSED);
+        return new LogFile(directory.resolve(directory.getFileName() + "-json.log"), plan, UNUSED_BUFFER);
     }
 
     String container() {
@@ -119,7 +119,7 @@ final class KeptLog implements LogRetention.Log {
     }
 
     boolean isPacked() {
-        return Files.exists(directory.resolve(PACKED));
+        return Files.exists(directory.resolve(PACKED_FILE));
     }
 
     /// The plain files stay while somebody reads them, and if they fit into one block anyway.
@@ -135,14 +135,14 @@ final class KeptLog implements LogRetention.Log {
             Path partial = directory.resolve("packing.tmp");
             try {
                 PackedLogs.write(file(directory, description.get().plan()), partial, bytesMax);
-                DurableFile.rename(partial, directory.resolve(PACKED));
+                DurableFile.rename(partial, directory.resolve(PACKED_FILE));
             } finally {
                 Files.deleteIfExists(partial);
             }
         }
-        if (plainFiles.writeLock().tryLock()) {
+        if (plainFilesLock.writeLock().tryLock()) {
             // Later readers find the packed file.
-            plainFiles.writeLock().unlock();
+            plainFilesLock.writeLock().unlock();
             for (Path file : plain) {
                 Files.deleteIfExists(file);
             }
@@ -156,9 +156,9 @@ final class KeptLog implements LogRetention.Log {
             return;
         }
         receiver.onAttributes(plan.get().details());
-        try (var _ = HeldLock.lock(plainFiles.readLock())) {
+        try (var _ = HeldLock.lock(plainFilesLock.readLock())) {
             if (isPacked()) {
-                PackedLogs.read(directory.resolve(PACKED), query, receiver);
+                PackedLogs.read(directory.resolve(PACKED_FILE), query, receiver);
             } else {
                 new LogReader(file(directory, plan.get()), query, receiver).read();
             }
@@ -166,7 +166,7 @@ final class KeptLog implements LogRetention.Log {
     }
 
     void delete() throws IOException {
-        Files.deleteIfExists(directory.resolve(RECORD));
+        Files.deleteIfExists(directory.resolve(DESCRIPTION_FILE));
         FileTrees.delete(directory);
     }
 }

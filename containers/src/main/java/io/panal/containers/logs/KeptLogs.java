@@ -53,7 +53,7 @@ public final class KeptLogs implements AutoCloseable {
     private final Forwarders forwarders;
     private final Map<String, KeptLog> logs = new ConcurrentHashMap<>();
     private final CountDownLatch loaded = new CountDownLatch(1);
-    private final ReentrantLock adding = new ReentrantLock();
+    private final ReentrantLock addLock = new ReentrantLock();
     private final Semaphore changed = new Semaphore(0);
     private final Thread thread = LastingThreads.platform("kept-logs").unstarted(this::run);
     /// Empty until the leader has spoken: the default might delete what an administrator wants to keep.
@@ -88,7 +88,7 @@ public final class KeptLogs implements AutoCloseable {
             return false;
         }
         Path directory = root.resolve(container.id());
-        try (var _ = HeldLock.lock(adding)) {
+        try (var _ = HeldLock.lock(addLock)) {
             List<Path> files = KeptLog.filesIn(settings.directory(container.id()));
             if (!logs.containsKey(container.id())
                     && files.stream().anyMatch(file -> !file.endsWith(LogPosition.FILE))) {
@@ -205,7 +205,7 @@ public final class KeptLogs implements AutoCloseable {
 
     /// Deletes all logs, so that the next swarm of this host cannot read them.
     public void clear() throws IOException {
-        try (var _ = HeldLock.lock(adding)) {
+        try (var _ = HeldLock.lock(addLock)) {
             logs.values().forEach(this::delete);
             FileTrees.delete(root);
         }
@@ -231,7 +231,7 @@ public final class KeptLogs implements AutoCloseable {
     }
 
     private void load(Path directory) throws IOException {
-        try (var _ = HeldLock.lock(adding)) {
+        try (var _ = HeldLock.lock(addLock)) {
             Optional<KeptLog.Description> description = KeptLog.readDescription(directory);
             if (description.isEmpty()) {
                 FileTrees.delete(directory);

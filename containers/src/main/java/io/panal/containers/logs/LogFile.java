@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
 /// One thread appends. Any number of threads read and follow.
 public final class LogFile implements Closeable {
     private static final System.Logger LOG = System.getLogger(LogFile.class.getName());
-    private static final int MOST_BUFFERED_BYTES = 256 << 10;
-    private static final Set<StandardOpenOption> ANEW =
+    private static final int BUFFERED_BYTES_MAX = 256 << 10;
+    private static final Set<StandardOpenOption> OVERWRITE_OPTIONS =
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING);
 
     /// Longer lines are split, as in Docker.
-    static final int LONGEST_LINE_BYTES = 16 << 10;
+    static final int LINE_BYTES_MAX = 16 << 10;
 
     /// One file of the log, open for reading.
     ///
@@ -51,7 +51,7 @@ public final class LogFile implements Closeable {
 
         void add(byte[] more, int start, int end) {
             if (bytes.length < length + end - start) {
-                bytes = Arrays.copyOf(bytes, Math.min(LONGEST_LINE_BYTES, Math.max(256, 2 * (length + end - start))));
+                bytes = Arrays.copyOf(bytes, Math.min(LINE_BYTES_MAX, Math.max(256, 2 * (length + end - start))));
             }
             System.arraycopy(more, start, bytes, length, end - start);
             length += end - start;
@@ -62,7 +62,7 @@ public final class LogFile implements Closeable {
     private final LogPlan plan;
     private final LogLines lines;
     private final byte[] attributes;
-    private final Map<LogStream, PartialLine> unfinished = new EnumMap<>(LogStream.class);
+    private final Map<LogStream, PartialLine> partialLines = new EnumMap<>(LogStream.class);
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition grown = lock.newCondition();
     private @Nullable FileChannel channel;
@@ -72,7 +72,7 @@ public final class LogFile implements Closeable {
     /// Whether the compressing thread may change the log's files.
     private boolean mayCompress;
     /// Whether the log waits for that thread.
-    private boolean isQueued;
+    private boolean isCompressionQueued;
 
     /// @param lines buffer of the appending thread, which may also use it for other logs
     public LogFile(Path path, LogPlan plan, LogLines lines) {
@@ -81,7 +81,7 @@ public final class LogFile implements Closeable {
         this.plan = plan;
         this.attributes = LogLines.attributes(plan);
         for (var stream : LogStream.values()) {
-            unfinished.put(stream, new PartialLine());
+            partialLines.put(stream, new PartialLine());
         }
     }
 
@@ -145,11 +145,11 @@ public final class LogFile implements Closeable {
         int start = 0;
         for (int at = 0; at < length; at++) {
             boolean last = bytes[at] == '\n';
-            if (last || open.length + at + 1 - start == LONGEST_LINE_BYTES) {
+            if (last || open.length + at + 1 - start == LINE_BYTES_MAX) {
                 encodeLine(stream, time, open, bytes, start, at + 1);
                 start = at + 1;
                 // Each line repeats the attributes, which an image can make long.
-                if (lines.length() > MOST_BUFFERED_BYTES) {
+                if (lines.length() > BUFFERED_BYTES_MAX) {
                     write(lines);
                     lines.clear(attributes);
                 }
@@ -169,7 +169,7 @@ public final class LogFile implements Closeable {
     }
 
     private PartialLine partialLineOf(LogStream stream) {
-        return unfinished.computeIfAbsent(stream, _ -> new PartialLine());
+        return partialLines.computeIfAbsent(stream, _ -> new PartialLine());
     }
 
     private void flushPartialLine(LogStream stream) throws IOException {
@@ -184,12 +184,12 @@ public final class LogFile implements Closeable {
         }
     }
 
-    private void write(LogLines desired) throws IOException {
-        if (desired.length() == 0) {
+    private void write(LogLines encodedLines) throws IOException {
+        if (encodedLines.length() == 0) {
             return;
         }
         var file = ensureOpen();
-        var bytes = desired.bytes();
+        var bytes = encodedLines.bytes();
         try {
             while (bytes.hasRemaining()) {
                 file.write(bytes);
@@ -251,8 +251,8 @@ public final class LogFile implements Closeable {
     }
 
     private void queueCompression() {
-        if (mayCompress && !isQueued) {
-            isQueued = true;
+        if (mayCompress && !isCompressionQueued) {
+            isCompressionQueued = true;
             CompressedFiles.THREAD.execute(this::compressOne);
         }
     }
@@ -280,12 +280,12 @@ public final class LogFile implements Closeable {
 
     private Optional<Compression> beginCompression(Path partial) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
-            isQueued = false;
+            isCompressionQueued = false;
             for (int age = 1; mayCompress && age < plan.maxFiles(); age++) {
                 if (Files.exists(rotatedPath(age))) {
                     var plain = FileChannel.open(rotatedPath(age));
                     try {
-                        return Optional.of(new Compression(generation - age, plain, FileChannel.open(partial, ANEW)));
+                        return Optional.of(new Compression(generation - age, plain, FileChannel.open(partial, OVERWRITE_OPTIONS)));
                     } catch (IOException failed) {
                         plain.close();
                         throw failed;

@@ -28,29 +28,29 @@ import java.util.function.Consumer;
 final class LogForwarding {
     private static final System.Logger LOG = System.getLogger(LogForwarding.class.getName());
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-    private static final int PIECE_BYTES = 64 << 10;
-    private static final String ROTATED = "the log was rotated before they were sent";
+    private static final int CHUNK_BYTES = 64 << 10;
+    private static final String ROTATED_REASON = "the log was rotated before they were sent";
 
     final LogPlan.Forwarding plan;
     final LogFile log;
 
     /// For how long the present line has been waiting.
-    volatile Optional<Stopwatch> waiting = Optional.empty();
+    volatile Optional<Stopwatch> lineWaitTime = Optional.empty();
     volatile Optional<String> failure = Optional.empty();
     volatile int localPort;
     /// Whether lines have gone into a connection whose other end is silent.
-    volatile boolean isUnanswered;
+    volatile boolean isConnectionStalled;
     /// Set it to end the work between two lines.
     volatile boolean isStopped;
 
-    private final Consumer<String> skipped;
+    private final Consumer<String> onLinesLost;
     private final LogParser parser = new LogParser();
 
-    /// @param skipped receives the reason whenever lines are lost
-    LogForwarding(LogPlan.Forwarding plan, LogFile log, Consumer<String> skipped) {
+    /// @param onLinesLost receives the reason whenever lines are lost
+    LogForwarding(LogPlan.Forwarding plan, LogFile log, Consumer<String> onLinesLost) {
         this.plan = plan;
         this.log = log;
-        this.skipped = skipped;
+        this.onLinesLost = onLinesLost;
     }
 
     static Path positionFile(LogFile log) {
@@ -78,7 +78,7 @@ final class LogForwarding {
             for (var next = log.awaitMore(part, seen); next.isPresent() && !isStopped; next = log.awaitMore(part, seen)) {
                 long step = next.get().generation() - part.map(Part::generation).orElse(-1L);
                 if (step > 1) {
-                    skipped.accept(ROTATED);
+                    onLinesLost.accept(ROTATED_REASON);
                 }
                 if (step > 0) {
                     LogFile.close(part.stream().toList());
@@ -108,7 +108,7 @@ final class LogForwarding {
             if (parts.isEmpty()) {
                 return Optional.empty();
             }
-            skipped.accept(ROTATED);
+            onLinesLost.accept(ROTATED_REASON);
             return Optional.of(parts.removeFirst());
         } finally {
             LogFile.close(parts);
@@ -120,7 +120,7 @@ final class LogForwarding {
     /// @return the offset after the last whole line
     private long send(Range range, Receiver receiver, RandomAccessFile position) throws IOException {
         long offset = range.start();
-        for (int length = PIECE_BYTES; ; ) {
+        for (int length = CHUNK_BYTES; ; ) {
             byte[] piece = LogFile.bytesAt(range.file(), offset, Math.clamp(range.end() - offset, 0, length));
             int start = 0;
             for (int end = LogFile.lineEnd(piece, 0); end < piece.length; end = LogFile.lineEnd(piece, start)) {
@@ -135,7 +135,7 @@ final class LogForwarding {
             if (piece.length < length) {
                 return offset;
             }
-            length = start == 0 ? 2 * length : PIECE_BYTES;
+            length = start == 0 ? 2 * length : CHUNK_BYTES;
         }
     }
 
@@ -151,24 +151,24 @@ final class LogForwarding {
 
     private static Receiver.Line line(LogStream stream, Instant time, ByteBuffer text) {
         String whole = StandardCharsets.UTF_8.decode(text.duplicate()).toString();
-        String shown = whole.endsWith("\n") ? whole.substring(0, whole.length() - 1) : whole;
-        return new Receiver.Line(stream == LogStream.STDERR, time, shown);
+        String withoutNewline = whole.endsWith("\n") ? whole.substring(0, whole.length() - 1) : whole;
+        return new Receiver.Line(stream == LogStream.STDERR, time, withoutNewline);
     }
 
     private void deliver(Receiver receiver, Receiver.Line line) throws IOException {
-        waiting = Optional.of(Stopwatch.start());
+        lineWaitTime = Optional.of(Stopwatch.start());
         while (!isStopped) {
             try {
                 receiver.send(line);
                 localPort = receiver.localPort();
-                waiting = Optional.empty();
+                lineWaitTime = Optional.empty();
                 failure = Optional.empty();
                 return;
             } catch (IOException unreached) {
                 failure = Optional.of(Objects.toString(unreached.getMessage(), "Connection refused"));
-                if (isUnanswered) {
-                    isUnanswered = false;
-                    skipped.accept("its connection broke while they were on their way");
+                if (isConnectionStalled) {
+                    isConnectionStalled = false;
+                    onLinesLost.accept("its connection broke while they were on their way");
                 }
                 Interrupts.runOrReturn(() -> Thread.sleep(RETRY_DELAY));
             }

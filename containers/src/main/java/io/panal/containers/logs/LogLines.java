@@ -41,10 +41,10 @@ public final class LogLines {
 
     /// Empties the buffer.
     ///
-    /// @param ofEach attributes of the following lines, in the form of [#attributes]
-    void clear(byte[] ofEach) {
+    /// @param lineAttributes attributes of the following lines, in the form of [#attributes]
+    void clear(byte[] lineAttributes) {
         length = 0;
-        attributes = ofEach;
+        attributes = lineAttributes;
     }
 
     /// The attributes in the form that lines contain: `,"attrs":{...}`.

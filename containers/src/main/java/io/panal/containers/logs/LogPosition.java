@@ -20,9 +20,9 @@ record LogPosition(long file, long offset) {
 
     static long firstLineChecksum(FileChannel file) throws IOException {
         byte[] head = LogFile.bytesAt(file, 0, FIRST_LINE_BYTES_MAX);
-        var sum = new CRC32();
-        sum.update(head, 0, LogFile.lineEnd(head, 0));
-        return sum.getValue();
+        var crc = new CRC32();
+        crc.update(head, 0, LogFile.lineEnd(head, 0));
+        return crc.getValue();
     }
 
     static LogPosition endOf(LogFile log) throws IOException {

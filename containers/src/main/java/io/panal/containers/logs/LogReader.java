@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /// Reads a log for one caller. Only one thread may use it.
 public final class LogReader {
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
     /// Ends the reading after the last selected line.
     private static final class UntilReachedException extends IOException {
@@ -24,8 +24,8 @@ public final class LogReader {
     private final LogQuery query;
     private final LogReceiver receiver;
     private final LogParser parser = new LogParser();
-    private byte[] buffer = new byte[PIECE_BYTES];
-    private int filled;
+    private byte[] buffer = new byte[CHUNK_BYTES];
+    private int bufferedBytes;
 
     public LogReader(LogFile file, LogQuery query, LogReceiver receiver) {
         this.file = file;
@@ -81,7 +81,7 @@ public final class LogReader {
             end -= size;
             long at = size;
             while (at > 0) {
-                int length = (int) Math.min(PIECE_BYTES, at);
+                int length = (int) Math.min(CHUNK_BYTES, at);
                 at -= length;
                 var piece = ByteBuffer.allocate(length);
                 while (piece.hasRemaining() && part.channel().read(piece, at + piece.position()) > 0) {}
@@ -105,7 +105,7 @@ public final class LogReader {
                 long step = next.get().generation() - part.map(Part::generation).orElse(-1L);
                 if (step > 0) {
                     missedFiles += step - 1;
-                    filled = 0;
+                    bufferedBytes = 0;
                     position = 0;
                     close(part);
                 }
@@ -135,30 +135,30 @@ public final class LogReader {
     private long read(FileChannel channel, long from) throws IOException {
         long position = from;
         while (true) {
-            if (filled == buffer.length) {
+            if (bufferedBytes == buffer.length) {
                 buffer = Arrays.copyOf(buffer, buffer.length * 2);
             }
-            int count = channel.read(ByteBuffer.wrap(buffer, filled, buffer.length - filled), position);
+            int count = channel.read(ByteBuffer.wrap(buffer, bufferedBytes, buffer.length - bufferedBytes), position);
             if (count <= 0) {
                 return position;
             }
             position += count;
-            int scanned = filled;
-            filled += count;
+            int scanned = bufferedBytes;
+            bufferedBytes += count;
             parseBufferedLines(scanned);
         }
     }
 
     private void parseBufferedLines(int scanned) throws IOException {
         int start = 0;
-        for (int at = scanned; at < filled; at++) {
+        for (int at = scanned; at < bufferedBytes; at++) {
             if (buffer[at] == '\n') {
                 parser.parse(buffer, start, at, this::deliverIfSelected);
                 start = at + 1;
             }
         }
-        System.arraycopy(buffer, start, buffer, 0, filled - start);
-        filled -= start;
+        System.arraycopy(buffer, start, buffer, 0, bufferedBytes - start);
+        bufferedBytes -= start;
     }
 
     private void deliverIfSelected(LogStream stream, Instant time, ByteBuffer text) throws IOException {

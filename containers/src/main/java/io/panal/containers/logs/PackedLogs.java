@@ -15,7 +15,7 @@ import java.util.zip.ZipOutputStream;
 /// A log that has ended, as a zip file of small pieces of whole lines. The newest piece comes first and is called
 /// `0`, so the last lines cost the same however long the log is.
 final class PackedLogs {
-    private static final int PIECE_BYTES = 256 << 10;
+    private static final int CHUNK_BYTES = 256 << 10;
 
     private PackedLogs() {}
 
@@ -25,7 +25,7 @@ final class PackedLogs {
     static void write(LogFile log, Path target, long bytesMax) throws IOException {
         List<LogFile.Part> parts = log.openParts();
         try (var file = new FileOutputStream(target.toFile());
-                var zip = new ZipOutputStream(new BufferedOutputStream(file, PIECE_BYTES))) {
+                var zip = new ZipOutputStream(new BufferedOutputStream(file, CHUNK_BYTES))) {
             zip.setLevel(Deflater.BEST_SPEED);
             int number = 0;
             for (LogFile.Part part : parts.reversed()) {
@@ -48,7 +48,7 @@ final class PackedLogs {
     }
 
     private static byte[] readChunkBefore(long end, FileChannel file) throws IOException {
-        for (long length = PIECE_BYTES; ; length *= 2) {
+        for (long length = CHUNK_BYTES; ; length *= 2) {
             long start = Math.max(0, end - length);
             byte[] bytes = LogFile.bytesAt(file, start, (int) (end - start));
             int first = start == 0 ? 0 : LogFile.lineEnd(bytes, 0) + 1;

@@ -26,20 +26,20 @@ public record ContainerDefaults(
         Path resolvers,
         List<Path> deviceDirectories,
         Runtimes runtimes) {
-    private static final String USUAL_DRIVER = "json-file";
+    private static final String DEFAULT_DRIVER = "json-file";
 
     /// @param init whether containers run an init process
     /// @param noNewPrivileges whether set-user-id programs gain no privileges
     public record Flags(boolean init, boolean noNewPrivileges) {}
 
     /// Docker's defaults.
-    public static final ContainerDefaults USUAL = new ContainerDefaults(
+    public static final ContainerDefaults DEFAULT = new ContainerDefaults(
             new LogDriverOptions("", Map.of()),
             List.of(),
             64L << 20,
             new Flags(false, false),
             Path.of("/etc/resolv.conf"),
-            CdiDevices.USUAL,
+            CdiDevices.DEFAULT_DIRECTORIES,
             Runtimes.standard());
 
     public ContainerDefaults {
@@ -58,28 +58,28 @@ public record ContainerDefaults(
     }
 
     /// Completes the log options that a container asks for.
-    public LogDriverOptions applyLogDefaults(LogDriverOptions asked) {
-        String driver = asked.driver().isEmpty() ? log.driver() : asked.driver();
-        String usual = log.driver().isEmpty() ? USUAL_DRIVER : log.driver();
-        if (!driver.isEmpty() && !driver.equals(usual)) {
-            return asked;
+    public LogDriverOptions applyLogDefaults(LogDriverOptions requested) {
+        String driver = requested.driver().isEmpty() ? log.driver() : requested.driver();
+        String defaultDriver = log.driver().isEmpty() ? DEFAULT_DRIVER : log.driver();
+        if (!driver.isEmpty() && !driver.equals(defaultDriver)) {
+            return requested;
         }
         var options = new TreeMap<>(log.options());
-        options.putAll(asked.options());
+        options.putAll(requested.options());
         return new LogDriverOptions(driver, options);
     }
 
     /// Completes the limits that a container asks for.
     ///
     /// @param hasSharedMemory whether the container sets the size of `/dev/shm` itself
-    public ContainerLimits applyLimitDefaults(ContainerLimits asked, boolean hasSharedMemory) {
-        List<ContainerLimits.Ulimit> all = new ArrayList<>(asked.ulimits());
+    public ContainerLimits applyLimitDefaults(ContainerLimits requested, boolean hasSharedMemory) {
+        List<ContainerLimits.Ulimit> all = new ArrayList<>(requested.ulimits());
         ulimits.stream()
-                .filter(usual -> asked.ulimits().stream()
-                        .noneMatch(ulimit -> ulimit.name().equals(usual.name())))
+                .filter(defaultUlimit -> requested.ulimits().stream()
+                        .noneMatch(ulimit -> ulimit.name().equals(defaultUlimit.name())))
                 .forEach(all::add);
-        long sharedBytes = hasSharedMemory ? asked.sharedMemoryBytes() : sharedMemoryBytes;
+        long sharedBytes = hasSharedMemory ? requested.sharedMemoryBytes() : sharedMemoryBytes;
         return new ContainerLimits(
-                asked.nanoCpus(), asked.memoryBytes(), asked.pids(), sharedBytes, all, asked.further());
+                requested.nanoCpus(), requested.memoryBytes(), requested.pids(), sharedBytes, all, requested.further());
     }
 }

@@ -42,8 +42,8 @@ public sealed interface ContainerState {
             boolean withHost)
             implements ContainerState {
         /// The state after a failed restart.
-        public Exited withFailedStart(int reason, String words) {
-            return new Exited(startedAt, finishedAt, reason, false, asked, Optional.of(words), false);
+        public Exited withFailedStart(int exitCode, String message) {
+            return new Exited(startedAt, finishedAt, exitCode, false, asked, Optional.of(message), false);
         }
 
         /// The state after a user has stopped a container that waited for its restart.

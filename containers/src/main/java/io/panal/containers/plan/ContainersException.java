@@ -11,7 +11,7 @@ public final class ContainersException extends IOException {
     private static final long serialVersionUID = 1L;
 
     /// How runc and the shim say that `clone` has failed; a dump of Go's stacks may follow.
-    private static final Pattern NO_PROCESS = Pattern.compile(
+    private static final Pattern PROCESS_LIMIT_PATTERN = Pattern.compile(
             "(?i)pthread_create failed|failed to create new OS thread|(fork|spawn|clone)[^\\n]{0,200}resource temporarily unavailable");
 
     /// The kind of failure.
@@ -35,9 +35,9 @@ public final class ContainersException extends IOException {
         this.reason = reason;
     }
 
-    public ContainersException(StatusRuntimeException refused) {
-        super(Crun.toRuncMessage(messageOf(refused.getStatus())), refused);
-        this.reason = reasonOf(refused.getStatus().getCode());
+    public ContainersException(StatusRuntimeException cause) {
+        super(Crun.toRuncMessage(messageOf(cause.getStatus())), cause);
+        this.reason = reasonOf(cause.getStatus().getCode());
     }
 
     public static ContainersException invalid(String message) {
@@ -72,7 +72,7 @@ public final class ContainersException extends IOException {
 
     private static String messageOf(Status status) {
         String description = status.getDescription();
-        if (description != null && NO_PROCESS.matcher(description).find()) {
+        if (description != null && PROCESS_LIMIT_PATTERN.matcher(description).find()) {
             return "no process can be started: the container or this host has reached its limit of processes; see `panal doctor`";
         }
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {

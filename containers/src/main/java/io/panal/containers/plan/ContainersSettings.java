@@ -10,11 +10,11 @@ import java.nio.file.Path;
 /// @param defaults the defaults for what containers do not define themselves
 public record ContainersSettings(Path data, Path run, String cgroup, ContainerDefaults defaults) {
     /// The default control group.
-    public static final String CGROUP = "/panal";
+    public static final String DEFAULT_CGROUP = "/panal";
 
     /// Settings with Docker's defaults for containers.
     public ContainersSettings(Path data, Path run, String cgroup) {
-        this(data, run, cgroup, ContainerDefaults.USUAL);
+        this(data, run, cgroup, ContainerDefaults.DEFAULT);
     }
 
     public Path directory(String id) {

@@ -18,12 +18,12 @@ public final class Crun {
     private static final int OLDEST_SAFE_MINOR = 27;
 
     private static final Pattern VERSION = Pattern.compile("crun version ([0-9]{1,4})\\.([0-9]{1,4})");
-    private static final Pattern MISSING =
+    private static final Pattern MISSING_EXECUTABLE_PATTERN =
             Pattern.compile("executable file `(.*)` not found( in \\$PATH)?: No such file or directory");
-    private static final Path SECOND_HIERARCHY = Path.of("/sys/fs/cgroup/unified");
+    private static final Path HYBRID_CGROUP_V2_MOUNT = Path.of("/sys/fs/cgroup/unified");
 
     /// A shared shim's working directory may be gone, and the shell would complain into a container's output.
-    private static final String WITHOUT_SECOND_HIERARCHY = """
+    private static final String HIDE_CGROUP_V2_SCRIPT = """
             #!/usr/bin/env -S unshare --mount --propagation unchanged --wd / /bin/sh
             mount -n --make-rslave /sys/fs/cgroup && umount -n -l /sys/fs/cgroup/unified && exec 'CRUN' "$@"
             """;
@@ -50,10 +50,10 @@ public final class Crun {
     ///
     /// @param data the daemon's data root, because `/run` may forbid programs
     public static synchronized String command(Runtimes.Program runtime, Path data) throws ContainersException {
-        if (!runtime.stateDirectoryName().equals(NAME) || !Files.exists(SECOND_HIERARCHY.resolve("cgroup.controllers"))) {
+        if (!runtime.stateDirectoryName().equals(NAME) || !Files.exists(HYBRID_CGROUP_V2_MOUNT.resolve("cgroup.controllers"))) {
             return runtime.path();
         }
-        String text = WITHOUT_SECOND_HIERARCHY.replace("CRUN", runtime.path().replace("'", "'\\''"));
+        String text = HIDE_CGROUP_V2_SCRIPT.replace("CRUN", runtime.path().replace("'", "'\\''"));
         Path script = data.toAbsolutePath().resolve("crun-" + Integer.toHexString(text.hashCode()));
         try {
             if (!Files.isExecutable(script) || !Files.readString(script).equals(text)) {
@@ -78,7 +78,7 @@ public final class Crun {
         if (!failure.contains("OCI runtime")) {
             return failure;
         }
-        return MISSING.matcher(failure)
+        return MISSING_EXECUTABLE_PATTERN.matcher(failure)
                 .replaceFirst(found -> found.group(1).contains("/")
                         ? "exec: \"$1\": stat $1: no such file or directory"
                         : "exec: \"$1\": executable file not found in \\$PATH")

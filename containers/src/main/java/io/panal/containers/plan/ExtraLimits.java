@@ -29,7 +29,7 @@ public record ExtraLimits(
     }
 
     /// The same limits with the settings that can only be chosen when a container is created.
-    public ExtraLimits withCreationSettings(Optional<Long> otherSwappiness, boolean enduresOrNot) {
+    public ExtraLimits withCreationSettings(Optional<Long> otherSwappiness, boolean disablesOomKiller) {
         return new ExtraLimits(
                 cpuShares,
                 periodMicros,
@@ -38,21 +38,21 @@ public record ExtraLimits(
                 swapBytes,
                 reservedBytes,
                 otherSwappiness,
-                enduresOrNot,
+                disablesOomKiller,
                 diskWeight);
     }
 
-    /// These limits where they are set, otherwise those of `before`.
-    public ExtraLimits withFallback(ExtraLimits before) {
+    /// These limits where they are set, otherwise those of `previous`.
+    public ExtraLimits withFallback(ExtraLimits previous) {
         return new ExtraLimits(
-                cpuShares == 0 ? before.cpuShares : cpuShares,
-                periodMicros == 0 ? before.periodMicros : periodMicros,
-                cpus.isEmpty() ? before.cpus : cpus,
-                memoryNodes.isEmpty() ? before.memoryNodes : memoryNodes,
-                swapBytes == 0 ? before.swapBytes : swapBytes,
-                reservedBytes == 0 ? before.reservedBytes : reservedBytes,
-                swappiness.or(before::swappiness),
-                endures || before.endures,
-                diskWeight.or(before::diskWeight));
+                cpuShares == 0 ? previous.cpuShares : cpuShares,
+                periodMicros == 0 ? previous.periodMicros : periodMicros,
+                cpus.isEmpty() ? previous.cpus : cpus,
+                memoryNodes.isEmpty() ? previous.memoryNodes : memoryNodes,
+                swapBytes == 0 ? previous.swapBytes : swapBytes,
+                reservedBytes == 0 ? previous.reservedBytes : reservedBytes,
+                swappiness.or(previous::swappiness),
+                endures || previous.endures,
+                diskWeight.or(previous::diskWeight));
     }
 }

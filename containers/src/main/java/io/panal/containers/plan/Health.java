@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 /// @param failingStreak number of failures in a row, without those of the start period
 /// @param log the last five probes, oldest first
 public record Health(Status status, int failingStreak, List<Probe> log) {
-    private static final int KEPT = 5;
+    private static final int PROBES_MAX = 5;
 
-    public static final Health FRESH = new Health(Status.STARTING, 0, List.of());
+    public static final Health INITIAL = new Health(Status.STARTING, 0, List.of());
 
     public enum Status {
         /// No probe has succeeded yet, and not too many have failed.
@@ -53,7 +53,7 @@ public record Health(Status status, int failingStreak, List<Probe> log) {
     ///
     /// @param isStartPeriod whether the probe began in the start period
     public Health withProbe(Probe probe, HealthPlan plan, boolean isStartPeriod) {
-        var probes = Stream.concat(log.stream().skip(Math.max(0, log.size() + 1 - KEPT)), Stream.of(probe))
+        var probes = Stream.concat(log.stream().skip(Math.max(0, log.size() + 1 - PROBES_MAX)), Stream.of(probe))
                 .toList();
         if (probe.code() == 0) {
             return new Health(Status.HEALTHY, 0, probes);

@@ -47,8 +47,8 @@ public record HealthPlan(
                 retries == 0 ? other.retries : retries);
     }
 
-    private static Duration orDefault(Duration value, Duration otherwise) {
-        return value.isZero() ? otherwise : value;
+    private static Duration orDefault(Duration value, Duration defaultValue) {
+        return value.isZero() ? defaultValue : value;
     }
 
     /// Whether there is a command to run.

@@ -16,9 +16,9 @@ public final class HostDevices {
     private HostDevices() {}
 
     /// @throws ContainersException if a device is not an absolute path with an access of r, w and m
-    public static List<IsolationPlan.Device> parseDevices(List<HostConfig.Device> asked) throws ContainersException {
+    public static List<IsolationPlan.Device> parseDevices(List<HostConfig.Device> requestedDevices) throws ContainersException {
         List<IsolationPlan.Device> devices = new ArrayList<>();
-        for (HostConfig.Device device : asked) {
+        for (HostConfig.Device device : requestedDevices) {
             String source = device.pathOnHost();
             String target = device.pathInContainer();
             String access = device.cgroupPermissions();
@@ -35,9 +35,9 @@ public final class HostDevices {
     }
 
     /// @throws ContainersException if a rule does not have the form `c 10:200 rwm`
-    public static List<IsolationPlan.DeviceRule> parseCgroupRules(List<String> asked) throws ContainersException {
+    public static List<IsolationPlan.DeviceRule> parseCgroupRules(List<String> requestedRules) throws ContainersException {
         List<IsolationPlan.DeviceRule> rules = new ArrayList<>();
-        for (String text : asked) {
+        for (String text : requestedRules) {
             Matcher rule = RULE.matcher(text);
             if (!rule.matches()) {
                 throw ContainersException.invalid("invalid device cgroup rule format: '%s'".formatted(text));
@@ -53,12 +53,12 @@ public final class HostDevices {
     }
 
     /// The requests for devices that vendors describe (CDI); empty if there are none.
-    public static Optional<List<CdiRequest>> toCdiRequests(List<HostConfig.DeviceRequest> asked) {
-        return asked.isEmpty()
+    public static Optional<List<CdiRequest>> toCdiRequests(List<HostConfig.DeviceRequest> requests) {
+        return requests.isEmpty()
                 ? Optional.empty()
-                : Optional.of(asked.stream()
-                        .map(each -> new CdiRequest(
-                                each.driver(), each.count(), each.deviceIds(), each.capabilities(), each.options()))
+                : Optional.of(requests.stream()
+                        .map(request -> new CdiRequest(
+                                request.driver(), request.count(), request.deviceIds(), request.capabilities(), request.options()))
                         .toList());
     }
 }

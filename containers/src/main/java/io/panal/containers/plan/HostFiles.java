@@ -19,15 +19,15 @@ public final class HostFiles {
     public static final List<String> NAMES = List.of("resolv.conf", "hostname", "hosts");
 
     /// Address of the daemon's DNS server, for tasks and for containers on networks with names.
-    private static final String DAEMON = "127.0.0.11";
+    private static final String EMBEDDED_DNS_ADDRESS = "127.0.0.11";
 
     /// `--dns-search .` disables all search domains, including those of the host.
     private static final List<String> NO_SEARCH = List.of(".");
 
-    private static final String RESOLVERS = "resolv.conf";
+    private static final String RESOLV_CONF = "resolv.conf";
     private static final Path HOST_HOSTS = Path.of("/etc/hosts");
 
-    private static final String USUAL_HOSTS = """
+    private static final String DEFAULT_HOSTS = """
             127.0.0.1\tlocalhost
             ::1\tlocalhost ip6-localhost ip6-loopback
             fe00::\tip6-localnet
@@ -43,7 +43,7 @@ public final class HostFiles {
     /// @param host a file in the form of `resolv.conf`, which provides what the plan does not define
     public static void write(Path directory, HostPlan plan, Path host) throws IOException {
         writeNames(directory, plan);
-        Path file = directory.resolve(RESOLVERS);
+        Path file = directory.resolve(RESOLV_CONF);
         String text = renderResolvConf(plan.names(), host);
         boolean isChange = Files.exists(file) && !hasContent(file, text);
         writeIfChanged(file, text);
@@ -57,7 +57,7 @@ public final class HostFiles {
     /// still has content stays, because its user may have edited it.
     public static void repair(Path directory, HostPlan plan, Path host) throws IOException {
         writeNames(directory, plan);
-        Path file = directory.resolve(RESOLVERS);
+        Path file = directory.resolve(RESOLV_CONF);
         if (isLost(file)) {
             Files.writeString(file, renderResolvConf(plan.names(), host));
         }
@@ -95,7 +95,7 @@ public final class HostFiles {
     private static String renderHosts(HostPlan plan) throws IOException {
         boolean isOnHost = plan.network() instanceof NetworkPlan.Host && Files.exists(HOST_HOSTS);
         List<String> lines = new ArrayList<>(
-                isOnHost ? Files.readAllLines(HOST_HOSTS) : USUAL_HOSTS.lines().toList());
+                isOnHost ? Files.readAllLines(HOST_HOSTS) : DEFAULT_HOSTS.lines().toList());
         lines.removeIf(line -> !isOnHost && plan.security().disablesIpv6() && line.contains("::"));
         plan.names().hosts().forEach(line -> lines.add(line.replaceFirst("\\s+", "\t")));
         return joinLines(lines);
@@ -103,7 +103,7 @@ public final class HostFiles {
 
     /// The host's file provides what the plan does not define, unless the plan uses the daemon's DNS server.
     private static String renderResolvConf(NamesPlan plan, Path host) throws IOException {
-        boolean isWhole = plan.nameservers().contains(DAEMON) || !Files.exists(host);
+        boolean isWhole = plan.nameservers().contains(EMBEDDED_DNS_ADDRESS) || !Files.exists(host);
         return renderResolvConf(plan, isWhole ? List.of() : Files.readAllLines(host));
     }
 

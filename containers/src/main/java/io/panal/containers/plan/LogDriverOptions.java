@@ -18,22 +18,22 @@ import java.util.regex.Pattern;
 ///
 /// @param driver json-file, local, none, or one of [Receivers]; empty for the default
 public record LogDriverOptions(String driver, Map<String, String> options) {
-    private static final Pattern WORD = Pattern.compile("\\{\\{\\s*\\.([A-Za-z]+)\\s*}}");
-    private static final int SHORT_ID = 12;
+    private static final Pattern TEMPLATE_FIELD = Pattern.compile("\\{\\{\\s*\\.([A-Za-z]+)\\s*}}");
+    private static final int SHORT_ID_LENGTH = 12;
 
     /// Options of the driver `local`. The first two need no action, because a log never delays a container.
-    private static final List<String> OF_LOCAL = List.of("mode", "max-buffer-size", "compress");
+    private static final List<String> LOCAL_OPTIONS = List.of("mode", "max-buffer-size", "compress");
 
     /// Options of all drivers except `local`.
-    private static final List<String> COMMON =
+    private static final List<String> COMMON_OPTIONS =
             List.of("mode", "max-buffer-size", "compress", "labels", "labels-regex", "env", "env-regex", "tag");
 
-    private static final List<String> OF_DOCKER_ALONE = List.of("awslogs", "gcplogs", "splunk");
+    private static final List<String> UNSUPPORTED_DOCKER_DRIVERS = List.of("awslogs", "gcplogs", "splunk");
 
-    private static final List<String> OF_FILES = List.of("max-size", "max-file");
+    private static final List<String> ROTATION_OPTIONS = List.of("max-size", "max-file");
 
     /// Defaults of Docker's `local` driver. Docker's `json-file` has no limit, and fills disks.
-    private static final Map<String, String> ROTATED = Map.of("max-size", "20m", "max-file", "5");
+    private static final Map<String, String> DEFAULT_ROTATION = Map.of("max-size", "20m", "max-file", "5");
 
     /// The data of a container that attributes and tags are made of.
     ///
@@ -53,7 +53,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         }
         boolean isForwarded = Receivers.isKnown(driver);
         if (isForwarded) {
-            var mistake = Receivers.findOptionError(driver, options, COMMON);
+            var mistake = Receivers.findOptionError(driver, options, COMMON_OPTIONS);
             if (mistake.isPresent()) {
                 throw invalid(mistake.get());
             }
@@ -64,12 +64,12 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         // Forwarded lines are also written to a file, for `docker logs`.
         // With a size of its own, `json-file` keeps one file, as in Docker.
         boolean isOneFile = !isForwarded && !driver.equals("local") && options.containsKey("max-size");
-        Map<String, String> usual = isOneFile ? Map.of("max-file", "1") : ROTATED;
-        String size = optionOrDefault("max-size", usual);
+        Map<String, String> defaults = isOneFile ? Map.of("max-file", "1") : DEFAULT_ROTATION;
+        String size = optionOrDefault("max-size", defaults);
         return new LogPlan(
                 true,
                 Sizes.parse(size).orElseThrow(() -> ContainersException.invalid("invalid size: '%s'".formatted(size))),
-                parseMaxFile(optionOrDefault("max-file", usual)),
+                parseMaxFile(optionOrDefault("max-file", defaults)),
                 attributes.isEmpty() ? Optional.empty() : Optional.of(attributes),
                 isForwarded ? Optional.of(forwarding(subject, attributes)) : Optional.empty(),
                 parseCompress());
@@ -96,26 +96,26 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
                         subject.image(),
                         subject.imageId(),
                         chosen,
-                        tag == null ? subject.id().substring(0, SHORT_ID) : tag));
+                        tag == null ? subject.id().substring(0, SHORT_ID_LENGTH) : tag));
     }
 
     /// Whether a log is rotated as without any options.
     public static boolean isDefaultRotation(LogPlan plan) {
-        return Sizes.parse(ROTATED.getOrDefault("max-size", "")).equals(Optional.of(plan.maxBytes()))
-                && String.valueOf(plan.maxFiles()).equals(ROTATED.get("max-file"));
+        return Sizes.parse(DEFAULT_ROTATION.getOrDefault("max-size", "")).equals(Optional.of(plan.maxBytes()))
+                && String.valueOf(plan.maxFiles()).equals(DEFAULT_ROTATION.get("max-file"));
     }
 
     private void validateFileDriver() throws ContainersException {
         boolean isLocal = driver.equals("local");
         if (!isLocal && !driver.isEmpty() && !driver.equals("json-file")) {
             // Clients compare the text for a name that Docker does not know either.
-            String others = OF_DOCKER_ALONE.contains(driver)
+            String others = UNSUPPORTED_DOCKER_DRIVERS.contains(driver)
                     ? "; available are json-file, local, none, syslog, journald, gelf and fluentd"
                     : "";
             throw invalid("logger: no log driver named '%s' is registered%s".formatted(driver, others));
         }
         for (String option : new TreeMap<>(options).keySet()) {
-            boolean known = OF_FILES.contains(option) || (isLocal ? OF_LOCAL : COMMON).contains(option);
+            boolean known = ROTATION_OPTIONS.contains(option) || (isLocal ? LOCAL_OPTIONS : COMMON_OPTIONS).contains(option);
             if (!known) {
                 throw invalid("unknown log opt '%s' for %s"
                         .formatted(option, isLocal ? "log driver local" : "json-file log driver"));
@@ -123,8 +123,8 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         }
     }
 
-    private String optionOrDefault(String option, Map<String, String> usual) {
-        return options.getOrDefault(option, usual.getOrDefault(option, ""));
+    private String optionOrDefault(String option, Map<String, String> defaults) {
+        return options.getOrDefault(option, defaults.getOrDefault(option, ""));
     }
 
     private static int parseMaxFile(String text) throws ContainersException {
@@ -171,15 +171,15 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
     private static String expandTag(String template, ContainerMetadata subject) throws ContainersException {
         String imageId = subject.imageId().replaceFirst("^sha256:", "");
         var text = new StringBuilder();
-        Matcher words = WORD.matcher(template);
+        Matcher words = TEMPLATE_FIELD.matcher(template);
         List<String> unknown = new ArrayList<>();
         while (words.find()) {
             String value = switch (words.group(1)) {
-                case "ID" -> subject.id().substring(0, SHORT_ID);
+                case "ID" -> subject.id().substring(0, SHORT_ID_LENGTH);
                 case "FullID" -> subject.id();
                 case "Name" -> subject.name();
                 case "ImageName" -> subject.image();
-                case "ImageID" -> imageId.substring(0, Math.min(SHORT_ID, imageId.length()));
+                case "ImageID" -> imageId.substring(0, Math.min(SHORT_ID_LENGTH, imageId.length()));
                 case "ImageFullID" -> subject.imageId();
                 case "DaemonName" -> "docker";
                 default -> {

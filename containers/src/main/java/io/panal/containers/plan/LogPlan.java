@@ -84,8 +84,8 @@ public record LogPlan(
     public static String details(Map<String, String> attributes) {
         return new TreeMap<>(attributes)
                 .entrySet().stream()
-                        .map(each -> URLEncoder.encode(each.getKey(), UTF_8) + "="
-                                + URLEncoder.encode(each.getValue(), UTF_8))
+                        .map(attribute -> URLEncoder.encode(attribute.getKey(), UTF_8) + "="
+                                + URLEncoder.encode(attribute.getValue(), UTF_8))
                         .collect(Collectors.joining(","));
     }
 }

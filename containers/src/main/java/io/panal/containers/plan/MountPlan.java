@@ -57,8 +57,8 @@ public sealed interface MountPlan {
         /// The propagation in force. A private copy of the daemon's own mounts would keep them busy for
         /// ever, so such a mount follows the host.
         public String effectivePropagation() {
-            String usual = overlapsDaemon.orElse(false) ? "rslave" : "rprivate";
-            return propagation.isEmpty() ? usual : propagation;
+            String defaultMode = overlapsDaemon.orElse(false) ? "rslave" : "rprivate";
+            return propagation.isEmpty() ? defaultMode : propagation;
         }
 
         public Bind asReadOnly() {

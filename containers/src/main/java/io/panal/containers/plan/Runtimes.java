@@ -19,7 +19,7 @@ public record Runtimes(Map<String, String> configured, String defaultName) {
 
     private static final String RUNC_SHIM = "io.containerd.runc.v2";
     /// Runtimes that accept runc's options and therefore use its shim.
-    private static final List<String> LIKE_RUNC = List.of(Crun.NAME, "youki");
+    private static final List<String> RUNC_COMPATIBLE = List.of(Crun.NAME, "youki");
     /// Runtimes with shims of their own.
     private static final Map<String, String> SHIMS =
             Map.of("runsc", "io.containerd.runsc.v1", "kata", "io.containerd.kata.v2");
@@ -71,7 +71,7 @@ public record Runtimes(Map<String, String> configured, String defaultName) {
         if (name.equals(RUNC) || name.equals(RUNC_SHIM)) {
             return Optional.of(Program.OF_RUNC);
         }
-        if (LIKE_RUNC.contains(name)) {
+        if (RUNC_COMPATIBLE.contains(name)) {
             return findOnPath(name).map(path -> new Program(RUNC_SHIM, path));
         }
         if (SHIMS.containsKey(name)) {
@@ -102,7 +102,7 @@ public record Runtimes(Map<String, String> configured, String defaultName) {
     /// The runtimes that exist on this host: the path of a program or the name of a shim, by name.
     public Map<String, String> listAvailable() {
         Map<String, String> present = new TreeMap<>(configured);
-        Stream.of(List.of(RUNC, RUNC_SHIM), LIKE_RUNC, SHIMS.keySet())
+        Stream.of(List.of(RUNC, RUNC_SHIM), RUNC_COMPATIBLE, SHIMS.keySet())
                 .flatMap(names -> names.stream())
                 .forEach(name -> find(name).ifPresent(runtime -> present.put(name, pathOrShimName(runtime))));
         return present;

@@ -50,9 +50,9 @@ public record SecurityPlan(
                 "/proc/scsi",
                 "/sys/firmware",
                 "/sys/devices/virtual/powercap");
-        var processors = new File("/sys/devices/system/cpu").listFiles((_, name) -> name.matches("cpu[0-9]+"));
-        var throttles = Stream.of(processors == null ? new File[0] : processors)
-                .map(processor -> new File(processor, "thermal_throttle"))
+        var cpuDirectories = new File("/sys/devices/system/cpu").listFiles((_, name) -> name.matches("cpu[0-9]+"));
+        var throttles = Stream.of(cpuDirectories == null ? new File[0] : cpuDirectories)
+                .map(cpuDirectory -> new File(cpuDirectory, "thermal_throttle"))
                 .filter(File::exists)
                 .map(File::toString)
                 .sorted();

@@ -22,18 +22,18 @@ import java.util.function.Supplier;
 public final class HostReserve {
     private static final long MIB = 1 << 20;
     /// The kernel rounds a limit of memory to pages.
-    private static final long ROUNDING = MIB;
+    private static final long LIMIT_TOLERANCE_BYTES = MIB;
     /// A container's start needs about so many, for runc and its threads.
-    private static final long PROCESSES_OF_START = 20;
+    private static final long PIDS_PER_START = 20;
 
     private static final Duration KILL_RETENTION = Duration.ofMinutes(10);
 
-    private final CgroupShares groups;
-    private final String parent;
+    private final CgroupShares cgroups;
+    private final String parentCgroup;
     private final Optional<Long> reservedBytes;
-    private final Supplier<List<RunningContainer>> running;
-    private Map<String, OomKills> kills = Map.of();
-    private long killsOfHost = -1;
+    private final Supplier<List<RunningContainer>> runningContainers;
+    private Map<String, OomKills> oomKillsByCgroup = Map.of();
+    private long hostOomKills = -1;
 
     /// A running container.
     ///
@@ -44,18 +44,19 @@ public final class HostReserve {
     private record OomKills(long count, Deadline expiry) {}
 
     private interface CgroupCounter {
-        long read(String group) throws IOException;
+        long read(String cgroup) throws IOException;
     }
 
-    /// @param parent the containers' common group. If it is not the default one, a lower limit is its owner's, and
-    ///   stays
+    /// @param parentCgroup the containers' common group. If it is not the default one, a lower limit is its
+    /// owner's, and stays
+    ///
     /// @param reservedBytes empty for [#defaultReserve]; 0 sets no limit of memory
     public HostReserve(
-            CgroupShares groups, String parent, Optional<Long> reservedBytes, Supplier<List<RunningContainer>> running) {
-        this.groups = groups;
-        this.parent = parent;
+            CgroupShares cgroups, String parentCgroup, Optional<Long> reservedBytes, Supplier<List<RunningContainer>> runningContainers) {
+        this.cgroups = cgroups;
+        this.parentCgroup = parentCgroup;
         this.reservedBytes = reservedBytes;
-        this.running = running;
+        this.runningContainers = runningContainers;
     }
 
     /// An idle manager with containerd has about 200 MB. Shims and the kernel's tables grow with the host.
@@ -65,25 +66,25 @@ public final class HostReserve {
 
     /// Sets the limit of memory, which follows the host's, and compares it with the use.
     public List<Condition> reconcileMemoryLimit() throws IOException {
-        if (!groups.prepare(parent, "memory")) {
+        if (!cgroups.prepare(parentCgroup, "memory")) {
             return List.of(Condition.note(
                     Kind.MEMORY,
                     "the kernel counts no memory of containers, so none is kept back",
                     Remedy.COUNT_MEMORY.text()));
         }
-        Use host = groups.memoryOfHost();
-        Use share = groups.memory(parent);
+        Use host = cgroups.memoryOfHost();
+        Use share = cgroups.memory(parentCgroup);
         long reserve = reservedBytes.orElse(defaultReserve(host.limit()));
         long desired = capAtOwnerLimit(
                 reserve == 0 ? CgroupShares.UNLIMITED : Math.max(host.limit() - reserve, host.limit() / 10), share);
         // A limit below the use would kill containers, as at the upgrade of a full host.
-        if (Math.abs(desired - share.limit()) > ROUNDING
+        if (Math.abs(desired - share.limit()) > LIMIT_TOLERANCE_BYTES
                 && (share.used() < desired * 0.95 || desired > share.limit())) {
-            groups.limitMemory(parent, desired);
+            cgroups.limitMemory(parentCgroup, desired);
         }
         List<Condition> found = new ArrayList<>(findOomKills());
         if (desired - share.used() < Math.min(desired / 12, 256 * MIB)) {
-            Optional<RunningContainer> largest = findLargestConsumer(group -> groups.memory(group).used());
+            Optional<RunningContainer> largest = findLargestConsumer(group -> cgroups.memory(group).used());
             found.add(Condition.critical(
                     Kind.MEMORY,
                     "memory has run out: containers use %d of their %d MiB%s"
@@ -103,17 +104,17 @@ public final class HostReserve {
     /// A container whose first process survives shows nothing of the others' end. One that has hit a limit of its
     /// own gets what its user has asked for, so that is only a note.
     private List<Condition> findOomKills() throws IOException {
-        long before = killsOfHost;
-        killsOfHost = groups.oomKillsOnHost();
-        if (killsOfHost == before
-                && kills.values().stream().allMatch(tally -> tally.expiry().isOver())) {
+        long before = hostOomKills;
+        hostOomKills = cgroups.oomKillsOnHost();
+        if (hostOomKills == before
+                && oomKillsByCgroup.values().stream().allMatch(tally -> tally.expiry().isOver())) {
             return List.of();
         }
         Map<String, OomKills> next = new HashMap<>();
         List<Condition> found = new ArrayList<>();
-        for (RunningContainer tenant : running.get()) {
-            long count = read(tenant, groups::oomKills);
-            OomKills tally = Optional.ofNullable(kills.get(tenant.group()))
+        for (RunningContainer tenant : runningContainers.get()) {
+            long count = read(tenant, cgroups::oomKills);
+            OomKills tally = Optional.ofNullable(oomKillsByCgroup.get(tenant.group()))
                     .filter(known -> known.count() == count)
                     .orElseGet(() -> new OomKills(
                             count, Deadline.after(count > 0 && before >= 0 ? KILL_RETENTION : Duration.ZERO)));
@@ -121,7 +122,7 @@ public final class HostReserve {
             if (tally.expiry().isOver()) {
                 continue;
             }
-            if (read(tenant, group -> groups.memory(group).limit()) < CgroupShares.UNLIMITED) {
+            if (read(tenant, group -> cgroups.memory(group).limit()) < CgroupShares.UNLIMITED) {
                 found.add(Condition.note(
                                 Kind.MEMORY,
                                 "%s has lost %d of its processes at its own limit of memory"
@@ -133,57 +134,57 @@ public final class HostReserve {
                                 Kind.MEMORY,
                                 "out of memory: the kernel has killed %d of the processes of %s"
                                         .formatted(count, tenant.name()),
-                                memoryLimitRemedy(tenant, groups.memoryOfHost().limit() / 3 / MIB))
+                                memoryLimitRemedy(tenant, cgroups.memoryOfHost().limit() / 3 / MIB))
                         .withSubject(tenant.name()));
             }
         }
-        kills = next;
+        oomKillsByCgroup = next;
         return found;
     }
 
     /// Sets the limit of processes, which follows what the rest of the host uses, and compares it with the use.
     public List<Condition> reconcilePidLimit() throws IOException {
-        if (!groups.prepare(parent, "pids")) {
+        if (!cgroups.prepare(parentCgroup, "pids")) {
             return List.of(Condition.note(
                     Kind.PROCESSES,
                     "the kernel counts no processes of containers, so none are kept back",
                     Remedy.COUNT_PROCESSES.text()));
         }
-        Use host = groups.processesOfHost();
-        Use share = groups.processes(parent);
+        Use host = cgroups.processesOfHost();
+        Use share = cgroups.processes(parentCgroup);
         long headroom = Math.min(Math.clamp(host.limit() / 8, 150, 4000), host.limit() / 3);
-        long desired = capAtOwnerLimit(Math.max(2 * PROCESSES_OF_START, share.used() + host.remaining() - headroom), share);
-        boolean moves = Math.abs(desired - share.limit()) > headroom / 4
-                && (parent.equals(ContainersSettings.CGROUP) || share.limit() > host.limit());
-        if (moves) {
-            groups.limitProcesses(parent, desired);
+        long desired = capAtOwnerLimit(Math.max(2 * PIDS_PER_START, share.used() + host.remaining() - headroom), share);
+        boolean shouldUpdate = Math.abs(desired - share.limit()) > headroom / 4
+                && (parentCgroup.equals(ContainersSettings.DEFAULT_CGROUP) || share.limit() > host.limit());
+        if (shouldUpdate) {
+            cgroups.limitProcesses(parentCgroup, desired);
         }
-        long limit = moves ? desired : share.limit();
-        if (Math.min(limit - share.used(), host.remaining()) > PROCESSES_OF_START) {
+        long limit = shouldUpdate ? desired : share.limit();
+        if (Math.min(limit - share.used(), host.remaining()) > PIDS_PER_START) {
             return List.of();
         }
         Optional<RunningContainer> largest = share.used() > host.used() / 5
-                ? findLargestConsumer(group -> groups.processes(group).used())
+                ? findLargestConsumer(group -> cgroups.processes(group).used())
                 : Optional.empty();
         return List.of(Condition.critical(
                 Kind.PROCESSES,
                 "processes have run out: %d of %d are in use, %d of them by containers%s"
                         .formatted(host.used(), host.limit(), share.used(), describeLargestConsumer(largest)),
-                largest.map(tenant -> pidLimitRemedy(tenant, Math.max(PROCESSES_OF_START, limit / 4)))
+                largest.map(tenant -> pidLimitRemedy(tenant, Math.max(PIDS_PER_START, limit / 4)))
                         .orElse(Remedy.STOP_PROGRAMS.text())));
     }
 
     private long capAtOwnerLimit(long desired, Use share) {
-        return parent.equals(ContainersSettings.CGROUP) ? desired : Math.min(desired, share.limit());
+        return parentCgroup.equals(ContainersSettings.DEFAULT_CGROUP) ? desired : Math.min(desired, share.limit());
     }
 
-    private Optional<RunningContainer> findLargestConsumer(CgroupCounter reading) {
-        return running.get().stream().max(Comparator.comparingLong(tenant -> read(tenant, reading)));
+    private Optional<RunningContainer> findLargestConsumer(CgroupCounter counter) {
+        return runningContainers.get().stream().max(Comparator.comparingLong(container -> read(container, counter)));
     }
 
-    private static long read(RunningContainer tenant, CgroupCounter reading) {
+    private static long read(RunningContainer container, CgroupCounter counter) {
         try {
-            return reading.read(tenant.group());
+            return counter.read(container.group());
         } catch (IOException justEnded) {
             return 0;
         }
@@ -193,15 +194,15 @@ public final class HostReserve {
         return largest.map(tenant -> "; the largest is " + tenant.name()).orElse("");
     }
 
-    private static String memoryLimitRemedy(RunningContainer tenant, long mebibytes) {
-        return tenant.service().isEmpty()
-                ? Remedy.LIMIT_CONTAINER_MEMORY.text(mebibytes, tenant.name())
-                : Remedy.LIMIT_SERVICE_MEMORY.text(mebibytes, tenant.service());
+    private static String memoryLimitRemedy(RunningContainer container, long mebibytes) {
+        return container.service().isEmpty()
+                ? Remedy.LIMIT_CONTAINER_MEMORY.text(mebibytes, container.name())
+                : Remedy.LIMIT_SERVICE_MEMORY.text(mebibytes, container.service());
     }
 
-    private static String pidLimitRemedy(RunningContainer tenant, long count) {
-        return tenant.service().isEmpty()
-                ? Remedy.LIMIT_CONTAINER_PROCESSES.text(count, tenant.name())
-                : Remedy.LIMIT_SERVICE_PROCESSES.text(count, tenant.service());
+    private static String pidLimitRemedy(RunningContainer container, long count) {
+        return container.service().isEmpty()
+                ? Remedy.LIMIT_CONTAINER_PROCESSES.text(count, container.name())
+                : Remedy.LIMIT_SERVICE_PROCESSES.text(count, container.service());
     }
 }

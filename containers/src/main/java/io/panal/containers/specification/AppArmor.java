@@ -24,10 +24,10 @@ public final class AppArmor {
     static final String PROFILE = "panal-default";
 
     private static final System.Logger LOG = System.getLogger(AppArmor.class.getName());
-    private static final Path SWITCH = Path.of("/sys/module/apparmor/parameters/enabled");
+    private static final Path ENABLED_FILE = Path.of("/sys/module/apparmor/parameters/enabled");
     private static final Path PARSER = Path.of("/sbin/apparmor_parser");
-    private static final Path RULES_VERSION = Path.of("/etc/apparmor.d/abi/3.0");
-    private static final Path LOADED = Path.of("/sys/kernel/security/apparmor/profiles");
+    private static final Path ABI_FILE = Path.of("/etc/apparmor.d/abi/3.0");
+    private static final Path LOADED_PROFILES_FILE = Path.of("/sys/kernel/security/apparmor/profiles");
 
     /// Static, because a kernel has one set of profiles.
     private static volatile boolean wasLoaded;
@@ -53,7 +53,7 @@ public final class AppArmor {
     /// with
     /// a profile that the kernel lacks.
     public static void reloadIfMissing() throws IOException {
-        if (wasLoaded && Files.readAllLines(LOADED).stream().noneMatch(line -> line.startsWith(PROFILE + " ("))) {
+        if (wasLoaded && Files.readAllLines(LOADED_PROFILES_FILE).stream().noneMatch(line -> line.startsWith(PROFILE + " ("))) {
             LOG.log(Level.WARNING, "the AppArmor profile was unloaded; restart running containers to confine them");
             var _ = load();
         }
@@ -63,7 +63,7 @@ public final class AppArmor {
     ///
     /// A host that is itself a container, such as a local machine, cannot load profiles, and reports nothing.
     public static List<Condition> findConditions(List<Container> containers, HostFeatures host) {
-        if (!Files.exists(LOADED)) {
+        if (!Files.exists(LOADED_PROFILES_FILE)) {
             return List.of();
         }
         return loadFailure
@@ -115,25 +115,25 @@ public final class AppArmor {
     ///
     /// @return whether containers can use the profile
     public static boolean load() throws IOException {
-        if (!Files.exists(SWITCH) || !Files.readString(SWITCH).startsWith("Y")) {
+        if (!Files.exists(ENABLED_FILE) || !Files.readString(ENABLED_FILE).startsWith("Y")) {
             return false;
         }
         var file = Files.createTempFile("panal-apparmor-", "");
         try {
-            Files.writeString(file, profileText(Files.exists(RULES_VERSION)));
+            Files.writeString(file, profileText(Files.exists(ABI_FILE)));
             var parser = new ProcessBuilder("apparmor_parser", "--replace", "--skip-cache", file.toString());
             parser.environment().merge("PATH", "/usr/sbin:/sbin", (path, more) -> path + ":" + more);
             var process = parser.redirectErrorStream(true).start();
-            var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+            var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
             if (process.waitFor() == 0) {
-                wasLoaded = Files.isReadable(LOADED);
+                wasLoaded = Files.isReadable(LOADED_PROFILES_FILE);
                 loadFailure = Optional.empty();
                 return true;
             }
-            LOG.log(Level.WARNING, "containers run without an AppArmor profile: apparmor_parser refused it: " + said);
+            LOG.log(Level.WARNING, "containers run without an AppArmor profile: apparmor_parser refused it: " + output);
             loadFailure = Optional.of(Condition.warning(
                     Kind.RUNTIME,
-                    "containers run unconfined, because apparmor_parser failed: " + said,
+                    "containers run unconfined, because apparmor_parser failed: " + output,
                     Remedy.REPAIR_APPARMOR.text()));
         } catch (IOException missing) {
             LOG.log(

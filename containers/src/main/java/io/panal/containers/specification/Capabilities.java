@@ -54,7 +54,7 @@ public final class Capabilities {
             "CAP_BPF",
             "CAP_CHECKPOINT_RESTORE");
 
-    private static final List<String> STANDARD = List.of(
+    private static final List<String> DEFAULT_CAPABILITIES = List.of(
             "CAP_CHOWN",
             "CAP_DAC_OVERRIDE",
             "CAP_FSETID",
@@ -76,22 +76,22 @@ public final class Capabilities {
     public static List<String> of(SecurityPlan plan, long available) throws ContainersException {
         List<String> added = normalizeNames("CapAdd", plan.capabilitiesAdded());
         List<String> dropped = normalizeNames("CapDrop", plan.capabilitiesDropped());
-        Set<String> given = new LinkedHashSet<>(plan.privileged() || added.contains("ALL") ? ALL : STANDARD);
+        Set<String> granted = new LinkedHashSet<>(plan.privileged() || added.contains("ALL") ? ALL : DEFAULT_CAPABILITIES);
         if (dropped.contains("ALL") && !added.contains("ALL")) {
-            given.clear();
+            granted.clear();
         }
-        dropped.forEach(given::remove);
+        dropped.forEach(granted::remove);
         // A capability that is both added and dropped is added, unless `ALL` is added: then it is dropped.
         if (!added.contains("ALL")) {
-            given.addAll(added);
+            granted.addAll(added);
         }
-        given.removeIf(name -> (available >> ALL.indexOf(name) & 1) == 0);
-        return List.copyOf(given);
+        granted.removeIf(name -> (available >> ALL.indexOf(name) & 1) == 0);
+        return List.copyOf(granted);
     }
 
-    private static List<String> normalizeNames(String field, List<String> written) throws ContainersException {
+    private static List<String> normalizeNames(String field, List<String> rawNames) throws ContainersException {
         var names = new ArrayList<String>();
-        for (var text : written) {
+        for (var text : rawNames) {
             var upper = text.toUpperCase(Locale.ROOT);
             var name = upper.equals("ALL") || upper.startsWith("CAP_") ? upper : "CAP_" + upper;
             if (!name.equals("ALL") && !ALL.contains(name)) {

@@ -18,14 +18,14 @@ import java.util.Set;
 /// @param panal the daemon's data root
 /// @param socket the daemon's own socket; empty if it has none with a path
 public record DockerPaths(Path docker, Path panal, Optional<Path> socket) {
-    private static final Path USUAL = Path.of("/var/lib/docker");
+    private static final Path DEFAULT_DOCKER_ROOT = Path.of("/var/lib/docker");
     private static final Set<Path> SOCKETS = Set.of(Path.of("/run/docker.sock"), Path.of("/var/run/docker.sock"));
-    private static final List<String> SHARED = List.of("volumes", "containers");
+    private static final List<String> REDIRECTED_DIRECTORIES = List.of("volumes", "containers");
 
     /// @param panal the daemon's data root
     /// @param socket the daemon's own socket
     public static DockerPaths of(Path panal, Optional<Path> socket) {
-        return new DockerPaths(USUAL, panal, socket);
+        return new DockerPaths(DEFAULT_DOCKER_ROOT, panal, socket);
     }
 
     /// The path to mount for a source.
@@ -43,14 +43,14 @@ public record DockerPaths(Path docker, Path panal, Optional<Path> socket) {
         }
         Path below = docker.relativize(plain);
         boolean isShared =
-                plain.equals(docker) || SHARED.contains(below.getName(0).toString());
+                plain.equals(docker) || REDIRECTED_DIRECTORIES.contains(below.getName(0).toString());
         return isShared && !isDockerInstalled() ? panal.resolve(below) : source;
     }
 
     /// Empty directories do not count as Docker, because an administrator may have created them for mounts.
     private boolean isDockerInstalled() throws IOException {
         for (Path entry : Directories.listIfPresent(docker)) {
-            if (!SHARED.contains(entry.getFileName().toString()) || !isEmpty(entry)) {
+            if (!REDIRECTED_DIRECTORIES.contains(entry.getFileName().toString()) || !isEmpty(entry)) {
                 return true;
             }
         }

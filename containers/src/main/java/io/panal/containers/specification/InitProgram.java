@@ -8,9 +8,9 @@ import java.util.Optional;
 /// The optional first process of a container, which reaps orphans and forwards signals.
 public final class InitProgram {
     /// Its path in the container.
-    public static final String INSIDE = "/sbin/docker-init";
+    public static final String CONTAINER_PATH = "/sbin/docker-init";
 
-    private static final List<String> PLACES = List.of(
+    private static final List<String> CANDIDATE_PATHS = List.of(
             "/usr/bin/docker-init",
             "/usr/libexec/docker/docker-init",
             "/usr/bin/tini-static",
@@ -20,7 +20,7 @@ public final class InitProgram {
     private InitProgram() {}
 
     public static Optional<String> find() {
-        return PLACES.stream()
+        return CANDIDATE_PATHS.stream()
                 .filter(place -> Files.isExecutable(Path.of(place)))
                 .findFirst();
     }

@@ -24,10 +24,10 @@ import java.util.stream.IntStream;
 /// Where a share or a disk is not mounted, its mount point is an empty directory, on which a database starts anew.
 public record KnownMounts(Volumes volumes) {
     /// The system mounts and unmounts things here as it likes.
-    private static final List<String> VOLATILE = List.of("/proc", "/sys", "/dev", "/run", "/tmp");
+    private static final List<String> UNTRACKED_DIRECTORIES = List.of("/proc", "/sys", "/dev", "/run", "/tmp");
 
     /// File systems that no other host can have mounted too. An unknown one counts as shared.
-    private static final List<String> LOCAL = List.of("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "overlay");
+    private static final List<String> LOCAL_FILE_SYSTEMS = List.of("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "overlay");
 
     /// Checks the host's paths behind a task's mounts, and notes their mount points.
     ///
@@ -44,7 +44,7 @@ public record KnownMounts(Volumes volumes) {
                 Optional<MountTable.Mount> below = MountTable.read().findMountOf(source);
                 checkAndRecord(source, below.map(MountTable.Mount::mountPoint).orElse(Path.of("/")));
                 hasLocalData |= VolumeUse.writableBindDirectory(mount).isPresent()
-                        && below.filter(found -> LOCAL.contains(found.type())).isPresent();
+                        && below.filter(found -> LOCAL_FILE_SYSTEMS.contains(found.type())).isPresent();
             }
         }
         return hasLocalData;
@@ -101,7 +101,7 @@ public record KnownMounts(Volumes volumes) {
     }
 
     private boolean isTracked(Path source) {
-        return VOLATILE.stream().noneMatch(source::startsWith) && !source.startsWith(volumes.dataRoot());
+        return UNTRACKED_DIRECTORIES.stream().noneMatch(source::startsWith) && !source.startsWith(volumes.dataRoot());
     }
 
     private void requireMounted(Path source, Path mountPoint) throws IOException {

@@ -25,17 +25,17 @@ import java.util.Optional;
 public final class MountTargets {
     private static final Path ROOT = Path.of("/");
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-    private static final List<Path> OF_KERNEL = List.of(Path.of("/dev"), Path.of("/proc"), Path.of("/sys"));
-    private static final int STEPS_MAX = 255;
+    private static final List<Path> KERNEL_DIRECTORIES = List.of(Path.of("/dev"), Path.of("/proc"), Path.of("/sys"));
+    private static final int RESOLVE_STEPS_MAX = 255;
 
-    private final List<ResolvedMount> mounted = new ArrayList<>();
+    private final List<ResolvedMount> resolvedMounts = new ArrayList<>();
 
     /// @param place the path in the container, without links
     /// @param source the path on the host; empty if the mount contains no links
     private record ResolvedMount(Path place, Optional<Path> source) {}
 
     private MountTargets(Path files) {
-        mounted.add(new ResolvedMount(ROOT, Optional.of(files)));
+        resolvedMounts.add(new ResolvedMount(ROOT, Optional.of(files)));
     }
 
     /// Call it just before the runtime, because hooks and `docker cp` write to a container that has not started.
@@ -53,12 +53,12 @@ public final class MountTargets {
     }
 
     static boolean isKernelPath(Path path) {
-        return OF_KERNEL.stream().anyMatch(path.normalize()::startsWith);
+        return KERNEL_DIRECTORIES.stream().anyMatch(path.normalize()::startsWith);
     }
 
     /// Keeps the order of [RuntimeSpecification].
     private void addAll(ContainerPlan plan, Path directory) throws IOException {
-        for (Path place : OF_KERNEL) {
+        for (Path place : KERNEL_DIRECTORIES) {
             if (readSymlink(place).isPresent()) {
                 throw forbiddenTargetError(place.toString(), "is a link");
             }
@@ -72,7 +72,7 @@ public final class MountTargets {
             }
         }
         if (plan.host().init()) {
-            add(InitProgram.INSIDE, Optional.empty());
+            add(InitProgram.CONTAINER_PATH, Optional.empty());
         }
     }
 
@@ -96,8 +96,8 @@ public final class MountTargets {
         Deque<String> names = new ArrayDeque<>(splitPath(target));
         Path place = ROOT;
         for (int step = 0; !names.isEmpty(); step++) {
-            if (step == STEPS_MAX) {
-                throw forbiddenTargetError(target, "leads through more than %d names".formatted(STEPS_MAX));
+            if (step == RESOLVE_STEPS_MAX) {
+                throw forbiddenTargetError(target, "leads through more than %d names".formatted(RESOLVE_STEPS_MAX));
             }
             String name = names.removeFirst();
             Path next =
@@ -116,7 +116,7 @@ public final class MountTargets {
         if (place.equals(ROOT)) {
             throw forbiddenTargetError(target, "leads to /");
         }
-        mounted.add(new ResolvedMount(place, source));
+        resolvedMounts.add(new ResolvedMount(place, source));
     }
 
     private static List<String> splitPath(String path) {
@@ -125,7 +125,7 @@ public final class MountTargets {
 
     /// The text of the link at a path whose directories are no links; empty if there is no link.
     private Optional<String> readSymlink(Path path) throws IOException {
-        ResolvedMount top = mounted.reversed().stream()
+        ResolvedMount top = resolvedMounts.reversed().stream()
                 .filter(mount -> path.startsWith(mount.place()))
                 .findFirst()
                 .orElseThrow();

@@ -37,15 +37,15 @@ public final class Propagation {
 
     /// The error in dockerd's words; empty if there is none.
     private static Optional<String> findError(MountPlan.Bind bind) throws IOException {
-        boolean isGiven = bind.propagation().endsWith("shared");
-        if ((!isGiven && !bind.propagation().endsWith("slave")) || !Files.exists(Path.of(bind.source()))) {
+        boolean needsShared = bind.propagation().endsWith("shared");
+        if ((!needsShared && !bind.propagation().endsWith("slave")) || !Files.exists(Path.of(bind.source()))) {
             return Optional.empty();
         }
         Path source = Path.of(bind.source()).toRealPath();
         return MountTable.read()
                 .findMountOf(source)
-                .filter(mount -> !mount.isShared() && (isGiven || !mount.receivesPropagation()))
+                .filter(mount -> !mount.isShared() && (needsShared || !mount.receivesPropagation()))
                 .map(mount -> "path %s is mounted on %s but it is not a %s mount"
-                        .formatted(bind.source(), mount.mountPoint(), isGiven ? "shared" : "shared or slave"));
+                        .formatted(bind.source(), mount.mountPoint(), needsShared ? "shared" : "shared or slave"));
     }
 }

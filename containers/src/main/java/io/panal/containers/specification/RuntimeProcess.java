@@ -65,11 +65,11 @@ public record RuntimeProcess(
 
     /// The variables of the plan, then those that only the image defines: dockerd's order.
     public static List<List<String>> environmentLayers(List<String> requested, List<String> image) {
-        var said = requested.stream().map(variable -> variable.split("=", 2)[0]).collect(Collectors.toSet());
+        var requestedNames = requested.stream().map(variable -> variable.split("=", 2)[0]).collect(Collectors.toSet());
         return List.of(
                 requested,
                 image.stream()
-                        .filter(variable -> !said.contains(variable.split("=", 2)[0]))
+                        .filter(variable -> !requestedNames.contains(variable.split("=", 2)[0]))
                         .toList());
     }
 

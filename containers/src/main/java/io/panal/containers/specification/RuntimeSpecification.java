@@ -35,7 +35,7 @@ public record RuntimeSpecification(
         ContainerPlan plan, RuntimeProcess process, HostFeatures host, Path directory, String cgroup) {
     /// Character devices that every container may use, `major:minor`: null, zero, full, random, urandom, tty,
     /// console.
-    private static final List<String> USABLE = List.of("1:3", "1:5", "1:7", "1:8", "1:9", "5:0", "5:1");
+    private static final List<String> DEFAULT_DEVICES = List.of("1:3", "1:5", "1:7", "1:8", "1:9", "5:0", "5:1");
 
     private static final long CPU_PERIOD_MICROS = 100_000;
     private static final long NANOS_PER_CORE = 1_000_000_000;
@@ -96,10 +96,10 @@ public record RuntimeSpecification(
 
     /// Name of the AppArmor profile for a container; empty for none.
     public static Optional<String> appArmorProfile(HostPlan plan, HostFeatures host) {
-        var usual = plan.security().privileged() || !host.confines()
+        var defaultProfile = plan.security().privileged() || !host.confines()
                 ? Optional.<String>empty()
                 : Optional.of(AppArmor.PROFILE);
-        return plan.isolation().appArmor().or(() -> usual).filter(profile -> !profile.equals(IsolationPlan.UNCONFINED));
+        return plan.isolation().appArmor().or(() -> defaultProfile).filter(profile -> !profile.equals(IsolationPlan.UNCONFINED));
     }
 
     static void addStrings(ArrayNode array, List<String> texts) {
@@ -123,7 +123,7 @@ public record RuntimeSpecification(
         }
         MountPlan.outerFirst(plan.mounts()).forEach(mount -> addMount(mounts, mount));
         if (plan.host().init()) {
-            addMount(mounts, InitProgram.INSIDE, "bind", InitProgram.path(), List.of("bind", "ro", "rprivate"));
+            addMount(mounts, InitProgram.CONTAINER_PATH, "bind", InitProgram.path(), List.of("bind", "ro", "rprivate"));
         }
         if (plan.origin().owner().isConfined()) {
             // Another task may put a link into a volume after MountTargets has looked. So the kernel's file
@@ -191,9 +191,9 @@ public record RuntimeSpecification(
                         ImageMounts.mountPoint(image, directory).toString(),
                         List.of("rbind", "ro", "rprivate"));
             case MountPlan.Memory(var target, var sizeBytes, var mode, var tmpfsOptions) -> {
-                var usual = Stream.of("nosuid", "nodev", "noexec")
+                var defaultOptions = Stream.of("nosuid", "nodev", "noexec")
                         .filter(option -> !tmpfsOptions.contains(option.substring(2)));
-                var options = addMount(mounts, target, "tmpfs", "tmpfs", usual.toList());
+                var options = addMount(mounts, target, "tmpfs", "tmpfs", defaultOptions.toList());
                 if (tmpfsOptions.stream().noneMatch(option -> option.startsWith("mode="))) {
                     options.add("mode=" + Integer.toOctalString(mode == 0 ? 01777 : mode));
                 }
@@ -296,7 +296,7 @@ public record RuntimeSpecification(
         var devices = resources.putArray("devices");
         devices.addObject().put("allow", security().privileged()).put("access", "rwm");
         if (!security().privileged()) {
-            for (var device : USABLE) {
+            for (var device : DEFAULT_DEVICES) {
                 int colon = device.indexOf(':');
                 addDeviceRule(devices, 'c', "rwm")
                         .put("major", Long.parseLong(device.substring(0, colon)))

@@ -15,10 +15,10 @@ import tools.jackson.databind.node.ObjectNode;
 /// The system calls that a container may make. They depend on its capabilities, as in the default profile of
 /// Docker Engine 29.10.
 final class SeccompProfile {
-    private static final String MACHINE = System.getProperty("os.arch");
-    private static final Map<String, List<String>> LISTS = readSyscallLists();
-    private static final long NEW_NAMESPACES = 0x7E020000L;
-    private static final int NO_SUCH_CALL = 38;
+    private static final String ARCHITECTURE = System.getProperty("os.arch");
+    private static final Map<String, List<String>> SYSCALLS_BY_CONDITION = readSyscallLists();
+    private static final long CLONE_NAMESPACE_FLAGS = 0x7E020000L;
+    private static final int ENOSYS = 38;
 
     /// All address families below this number are allowed, from `AF_UNIX` to `AF_ROSE`.
     private static final int FIRST_FAMILY_REFUSED = 12;
@@ -26,7 +26,7 @@ final class SeccompProfile {
     /// The other allowed families. Missing are those that Linux no longer supports, `AF_ALG` (38), which gives
     /// access to the kernel's cryptography (CVE-2026-31431), and `AF_VSOCK` (40), which connects to other virtual
     /// machines without any network.
-    private static final List<Long> FURTHER_FAMILIES = List.of(
+    private static final List<Long> OTHER_ALLOWED_FAMILIES = List.of(
             13L, 14L, 15L, 16L, 17L, 18L, 21L, 22L, 24L, 26L, 27L, 28L, 29L, 30L, 31L, 32L, 33L, 35L, 36L, 39L, 41L,
             42L, 43L, 44L, 45L);
 
@@ -54,10 +54,10 @@ final class SeccompProfile {
         profile.put("defaultAction", "SCMP_ACT_ERRNO");
         RuntimeSpecification.addStrings(profile.putArray("architectures"), architectures());
         var calls = profile.putArray("syscalls");
-        var names = new ArrayList<String>(LISTS.getOrDefault("always", List.of()));
-        names.addAll(LISTS.getOrDefault(MACHINE, List.of()));
+        var names = new ArrayList<String>(SYSCALLS_BY_CONDITION.getOrDefault("always", List.of()));
+        names.addAll(SYSCALLS_BY_CONDITION.getOrDefault(ARCHITECTURE, List.of()));
         for (var capability : capabilities) {
-            names.addAll(LISTS.getOrDefault(capability, List.of()));
+            names.addAll(SYSCALLS_BY_CONDITION.getOrDefault(capability, List.of()));
         }
         RuntimeSpecification.addStrings(allow(calls).putArray("names"), names);
         for (var personality : PERSONALITIES) {
@@ -66,13 +66,13 @@ final class SeccompProfile {
         // 32-bit programs can use `socketcall` instead, whose arguments a filter cannot see. AppArmor refuses it
         // there.
         allow(calls, "socket", FIRST_FAMILY_REFUSED, "SCMP_CMP_LT");
-        for (var family : FURTHER_FAMILIES) {
+        for (var family : OTHER_ALLOWED_FAMILIES) {
             allow(calls, "socket", family, "SCMP_CMP_EQ");
         }
         if (!capabilities.contains("CAP_SYS_ADMIN")) {
-            allow(calls, "clone", NEW_NAMESPACES, "SCMP_CMP_MASKED_EQ");
+            allow(calls, "clone", CLONE_NAMESPACE_FLAGS, "SCMP_CMP_MASKED_EQ");
             // The C library uses `clone` if the kernel reports that `clone3` does not exist.
-            var refused = calls.addObject().put("action", "SCMP_ACT_ERRNO").put("errnoRet", NO_SUCH_CALL);
+            var refused = calls.addObject().put("action", "SCMP_ACT_ERRNO").put("errnoRet", ENOSYS);
             refused.putArray("names").add("clone3");
         }
         return profile;
@@ -96,7 +96,7 @@ final class SeccompProfile {
     /// Docker's profile also contains x32. It is missing here because no distribution enables it, and runc would
     /// compile the whole profile for it once more.
     static List<String> architectures() {
-        return MACHINE.equals("aarch64")
+        return ARCHITECTURE.equals("aarch64")
                 ? List.of("SCMP_ARCH_AARCH64", "SCMP_ARCH_ARM")
                 : List.of("SCMP_ARCH_X86_64", "SCMP_ARCH_X86");
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
 /// directory, because its specification must contain their paths before the other container has a process.
 public final class SharedNamespaces {
     /// Name for `/dev/shm`, which containers with a common `ipc` namespace also share.
-    private static final String MEMORY = "shm";
+    private static final String SHM_NAME = "shm";
 
     /// Finds the first process of a running container.
     public interface PidLookup {
@@ -34,7 +34,7 @@ public final class SharedNamespaces {
     /// The mount point of the container's `/dev/shm`, if it shares it.
     static Optional<Path> shmMountPoint(IsolationPlan isolation, Path directory) {
         return isolation.isIpcShareable() || isolation.joinedNamespaces().containsKey("ipc")
-                ? Optional.of(mountPoint(directory, MEMORY))
+                ? Optional.of(mountPoint(directory, SHM_NAME))
                 : Optional.empty();
     }
 
@@ -48,7 +48,7 @@ public final class SharedNamespaces {
         if (isolation.isIpcShareable()) {
             var size = "size=" + plan.host().limits().sharedMemoryBytes();
             List<String> options = List.of("nosuid", "nodev", "noexec", "mode=1777", size);
-            HostMounts.mount("tmpfs", "shm", Files.createDirectories(mountPoint(directory, MEMORY)), options);
+            HostMounts.mount("tmpfs", "shm", Files.createDirectories(mountPoint(directory, SHM_NAME)), options);
         }
         for (Map.Entry<String, String> shared : isolation.joinedNamespaces().entrySet()) {
             String kind = shared.getKey();
@@ -64,10 +64,10 @@ public final class SharedNamespaces {
             }
             HostMounts.mount("none", "/proc/%d/ns/%s".formatted(pid, kind), place, List.of("bind"));
             if (kind.equals("ipc")) {
-                Path others = mountPoint(settings.directory(shared.getValue()), MEMORY);
+                Path others = mountPoint(settings.directory(shared.getValue()), SHM_NAME);
                 // A container that uses the host's `ipc` namespace has no `/dev/shm` of its own.
                 Path theirs = Files.isDirectory(others) ? others : Path.of("/dev/shm");
-                Path memory = Files.createDirectories(mountPoint(directory, MEMORY));
+                Path memory = Files.createDirectories(mountPoint(directory, SHM_NAME));
                 HostMounts.mount("none", theirs.toString(), memory, List.of("bind"));
             }
         }

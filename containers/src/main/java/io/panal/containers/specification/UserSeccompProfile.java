@@ -17,21 +17,21 @@ import tools.jackson.databind.node.ObjectNode;
 /// (`includes`, `excludes`), and architectures with their compatible ones (`archMap`). Source: the profiles of
 /// github.com/moby/profiles.
 final class UserSeccompProfile {
-    private static final String MACHINE = Architectures.toGoName(System.getProperty("os.arch", ""));
+    private static final String GO_ARCHITECTURE = Architectures.toGoName(System.getProperty("os.arch", ""));
 
     /// The values that the rules' conditions are compared with.
     ///
     /// @param kernel the kernel's version in the form of `uname -r`
     record RuleContext(Set<String> capabilities, String kernel) {}
 
-    private final RuleContext setting;
+    private final RuleContext context;
 
     UserSeccompProfile(List<String> capabilities) {
         this(new RuleContext(Set.copyOf(capabilities), System.getProperty("os.version")));
     }
 
-    UserSeccompProfile(RuleContext setting) {
-        this.setting = setting;
+    UserSeccompProfile(RuleContext context) {
+        this.context = context;
     }
 
     /// @throws ContainersException if the text is not a valid profile
@@ -49,11 +49,11 @@ final class UserSeccompProfile {
             throw invalidProfile("both 'architectures' and 'archMap' are specified in the seccomp profile,"
                     + " use either 'architectures' or 'archMap'");
         }
-        var made = JsonMapper.shared().createObjectNode();
-        for (var same : List.of("defaultAction", "defaultErrnoRet", "flags", "listenerPath", "listenerMetadata")) {
-            copy(tree, made, same);
+        var converted = JsonMapper.shared().createObjectNode();
+        for (var key : List.of("defaultAction", "defaultErrnoRet", "flags", "listenerPath", "listenerMetadata")) {
+            copy(tree, converted, key);
         }
-        var architectures = made.putArray("architectures");
+        var architectures = converted.putArray("architectures");
         tree.path("architectures").forEach(architectures::add);
         for (var entry : tree.path("archMap")) {
             if (SeccompProfile.architectures()
@@ -63,13 +63,13 @@ final class UserSeccompProfile {
                 entry.path("subArchitectures").forEach(architectures::add);
             }
         }
-        var calls = made.putArray("syscalls");
+        var calls = converted.putArray("syscalls");
         for (var rule : tree.path("syscalls")) {
             if (isApplicable(rule)) {
                 calls.add(convertRule(rule));
             }
         }
-        return made;
+        return converted;
     }
 
     private static ContainersException invalidProfile(String reason) {
@@ -83,28 +83,28 @@ final class UserSeccompProfile {
     }
 
     private static ObjectNode convertRule(JsonNode rule) throws ContainersException {
-        boolean one = !rule.path("name").asString("").isEmpty();
-        if (one == !rule.path("names").isEmpty()) {
+        boolean hasSingleName = !rule.path("name").asString("").isEmpty();
+        if (hasSingleName == !rule.path("names").isEmpty()) {
             throw invalidProfile("each entry of 'syscalls' in the seccomp profile needs either 'name' or 'names'");
         }
-        var made = JsonMapper.shared().createObjectNode();
-        if (one) {
-            made.putArray("names").add(rule.path("name"));
+        var converted = JsonMapper.shared().createObjectNode();
+        if (hasSingleName) {
+            converted.putArray("names").add(rule.path("name"));
         }
-        for (var same : List.of("names", "action", "errnoRet", "args")) {
-            copy(rule, made, same);
+        for (var key : List.of("names", "action", "errnoRet", "args")) {
+            copy(rule, converted, key);
         }
-        return made;
+        return converted;
     }
 
     private boolean isApplicable(JsonNode rule) throws ContainersException {
         var included = rule.path("includes");
         var excluded = rule.path("excludes");
-        return (included.path("arches").isEmpty() || stringSet(included, "arches").contains(MACHINE))
-                && setting.capabilities().containsAll(stringSet(included, "caps"))
+        return (included.path("arches").isEmpty() || stringSet(included, "arches").contains(GO_ARCHITECTURE))
+                && context.capabilities().containsAll(stringSet(included, "caps"))
                 && (included.path("minKernel").asString("").isEmpty() || hasMinKernel(included))
-                && !stringSet(excluded, "arches").contains(MACHINE)
-                && stringSet(excluded, "caps").stream().noneMatch(setting.capabilities()::contains)
+                && !stringSet(excluded, "arches").contains(GO_ARCHITECTURE)
+                && stringSet(excluded, "caps").stream().noneMatch(context.capabilities()::contains)
                 && (excluded.path("minKernel").asString("").isEmpty() || !hasMinKernel(excluded));
     }
 
@@ -118,6 +118,6 @@ final class UserSeccompProfile {
         if (!text.matches("[0-9]{1,5}\\.[0-9]{1,5}")) {
             throw invalidProfile("invalid minKernel in the seccomp profile, expected a version such as 4.8: " + text);
         }
-        return new KernelVersion(setting.kernel()).isAtLeast(text);
+        return new KernelVersion(context.kernel()).isAtLeast(text);
     }
 }

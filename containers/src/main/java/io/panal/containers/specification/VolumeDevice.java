@@ -19,11 +19,11 @@ record VolumeDevice(String type, String source, List<String> options) {
     private static final String ADDRESS = "addr=";
 
     static VolumeDevice of(Volumes.Volume volume) {
-        var said = volume.options();
+        var driverOptions = volume.options();
         return new VolumeDevice(
-                said.getOrDefault("type", ""),
-                said.getOrDefault("device", ""),
-                List.of(said.getOrDefault("o", "").split(",")));
+                driverOptions.getOrDefault("type", ""),
+                driverOptions.getOrDefault("device", ""),
+                List.of(driverOptions.getOrDefault("o", "").split(",")));
     }
 
     /// @throws ContainersException with dockerd's message

@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Mounts volumes that have a file system of their own, and parts of volumes, while containers use them.
 public final class VolumeMounts {
     private static final System.Logger LOG = System.getLogger(VolumeMounts.class.getName());
-    private static final String PARTS = "parts";
+    private static final String SUBPATH_DIRECTORY = "parts";
 
     /// The users of a volume: ids of containers, and objects of callers that work on its files.
     private static final class VolumeUsers {
@@ -48,7 +48,7 @@ public final class VolumeMounts {
         return volume.subpathOrEmpty().isEmpty()
                 ? Path.of(volume.source())
                 : directory
-                        .resolve(PARTS)
+                        .resolve(SUBPATH_DIRECTORY)
                         .resolve(Integer.toHexString(volume.target().hashCode()));
     }
 
@@ -160,7 +160,7 @@ public final class VolumeMounts {
     }
 
     /// Runs work on the files of a container with its volumes mounted, whether the container runs or not.
-    public <T> T withVolumesMounted(Container container, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+    public <T> T withVolumesMounted(Container container, NetworkNamespace.NamespaceAction<T> action) throws IOException {
         requireNotFrozen(container.plan());
         requireResponsiveMounts(container.plan());
         var user = new Object();
@@ -176,7 +176,7 @@ public final class VolumeMounts {
             for (MountPlan.Volume volume : volumes) {
                 acquire(Path.of(volume.source()), user);
             }
-            return work.run();
+            return action.run();
         } finally {
             images.release(container.plan(), user);
             for (MountPlan.Volume volume : volumes) {

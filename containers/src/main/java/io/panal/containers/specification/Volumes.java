@@ -38,12 +38,12 @@ public final class Volumes {
     private static final Pattern UNNAMED = Pattern.compile("[0-9a-f]{64}");
     private static final System.Logger LOG = System.getLogger(Volumes.class.getName());
     private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
-    private static final List<String> OPTIONS = List.of("device", "o", "type");
-    private static final String DATA = "_data";
-    private static final String ABOUT = "about.json";
+    private static final List<String> SUPPORTED_OPTIONS = List.of("device", "o", "type");
+    private static final String DATA_DIRECTORY = "_data";
+    private static final String METADATA_FILE = "about.json";
 
     /// Has Docker's directory for a volume that was carried in either direction.
-    private static final String IN_DOCKER = "docker";
+    private static final String DOCKER_PATH_FILE = "docker";
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -117,14 +117,14 @@ public final class Volumes {
         /// The request that a mount contains.
         ///
         /// @param source the volume's name; if empty, a new name is chosen
-        public static RequestedVolume of(String source, Optional<ContainerSpec.Mount.VolumeOptions> asked) {
+        public static RequestedVolume of(String source, Optional<ContainerSpec.Mount.VolumeOptions> volumeOptions) {
             Optional<ContainerSpec.Mount.LogDriverLike> driver =
-                    asked.flatMap(ContainerSpec.Mount.VolumeOptions::driverConfig);
+                    volumeOptions.flatMap(ContainerSpec.Mount.VolumeOptions::driverConfig);
             return new RequestedVolume(
                     source.isEmpty() ? randomName() : source,
                     driver.map(ContainerSpec.Mount.LogDriverLike::name).orElse(""),
                     driver.map(ContainerSpec.Mount.LogDriverLike::options).orElse(Map.of()),
-                    asked.map(ContainerSpec.Mount.VolumeOptions::subpath).orElse(""));
+                    volumeOptions.map(ContainerSpec.Mount.VolumeOptions::subpath).orElse(""));
         }
 
         /// The mount for a container's plan.
@@ -165,7 +165,7 @@ public final class Volumes {
                 if (option.equals("size")) {
                     return Optional.of("quota size requested but no quota support");
                 }
-                if (!OPTIONS.contains(option)) {
+                if (!SUPPORTED_OPTIONS.contains(option)) {
                     return Optional.of("invalid option: \"%s\"".formatted(option));
                 }
             }
@@ -184,8 +184,8 @@ public final class Volumes {
     /// Finds or creates a volume. As in Docker, an existing volume keeps its labels and options.
     ///
     /// @throws IllegalArgumentException if the name is invalid
-    public synchronized Volume ensure(RequestedVolume wish, Map<String, String> labels) throws IOException {
-        String name = wish.name();
+    public synchronized Volume ensure(RequestedVolume request, Map<String, String> labels) throws IOException {
+        String name = request.name();
         if (!isValidName(name)) {
             throw new IllegalArgumentException("invalid name for a volume: " + name);
         }
@@ -194,24 +194,24 @@ public final class Volumes {
             return present.get();
         }
         Path folder = root.resolve(name);
-        Optional<Path> returned = pathInDocker(name);
-        if (returned.isPresent()) {
-            if (wish.options().isEmpty() && !UncarriedVolumes.ignoresDocker(labels) && hasFiles(returned.get())) {
+        Optional<Path> dockerPath = pathInDocker(name);
+        if (dockerPath.isPresent()) {
+            if (request.options().isEmpty() && !UncarriedVolumes.ignoresDocker(labels) && hasFiles(dockerPath.get())) {
                 throw ContainersException.conflict(UncarriedVolumes.localRefusal(name));
             }
-            dropClaim(folder.resolve(DATA));
-            new DurableFile(folder.resolve(IN_DOCKER)).remove();
+            dropClaim(folder.resolve(DATA_DIRECTORY));
+            new DurableFile(folder.resolve(DOCKER_PATH_FILE)).remove();
         }
-        var about = new VolumeMetadata(Instant.now(), new TreeMap<>(labels), new TreeMap<>(wish.options()));
+        var metadata = new VolumeMetadata(Instant.now(), new TreeMap<>(labels), new TreeMap<>(request.options()));
         // The description is written first, so that a volume with files always has one.
-        new DurableFile(folder.resolve(ABOUT)).replace(Codec.JSON.write(about));
+        new DurableFile(folder.resolve(METADATA_FILE)).replace(Codec.JSON.write(metadata));
         if (ANONYMOUS.matcher(name).matches()) {
-            Files.createDirectories(folder.resolve(DATA));
+            Files.createDirectories(folder.resolve(DATA_DIRECTORY));
         } else {
-            Subvolumes.create(folder.resolve(DATA));
+            Subvolumes.create(folder.resolve(DATA_DIRECTORY));
         }
         DurableFile.flush(folder);
-        return volume(name, about);
+        return volume(name, metadata);
     }
 
     /// Finds a volume by name. If it has no description, it has no labels, and its creation time is that of its
@@ -223,11 +223,11 @@ public final class Volumes {
         if (!isValidName(name) || !hasData(root.resolve(name))) {
             return Optional.empty();
         }
-        Path about = root.resolve(name).resolve(ABOUT);
+        Path metadataFile = root.resolve(name).resolve(METADATA_FILE);
         return Optional.of(volume(
                 name,
-                Files.exists(about)
-                        ? read(about)
+                Files.exists(metadataFile)
+                        ? read(metadataFile)
                         : new VolumeMetadata(
                                 Files.getLastModifiedTime(root.resolve(name)).toInstant(), Map.of(), Map.of())));
     }
@@ -235,7 +235,7 @@ public final class Volumes {
     /// Reads only names, because a file system that does not answer may be mounted on the volume's directory.
     private static boolean hasData(Path folder) throws IOException {
         try (Stream<Path> entries = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
-            return entries.anyMatch(entry -> entry.endsWith(DATA));
+            return entries.anyMatch(entry -> entry.endsWith(DATA_DIRECTORY));
         } catch (NoSuchFileException _) {
             return false;
         }
@@ -251,9 +251,9 @@ public final class Volumes {
         }
     }
 
-    private Volume volume(String name, VolumeMetadata about) {
-        Path data = root.resolve(name).resolve(DATA);
-        return new Volume(name, about.createdAt(), about.labels(), about.options(), data);
+    private Volume volume(String name, VolumeMetadata metadata) {
+        Path data = root.resolve(name).resolve(DATA_DIRECTORY);
+        return new Volume(name, metadata.createdAt(), metadata.labels(), metadata.options(), data);
     }
 
     /// The name of a container's first volume with driver options, which can make it a directory of the host.
@@ -300,16 +300,16 @@ public final class Volumes {
             return;
         }
         // A share that arrived during the removal would lose its files.
-        if (MountProbes.isMounting(folder.resolve(DATA))) {
+        if (MountProbes.isMounting(folder.resolve(DATA_DIRECTORY))) {
             throw ContainersException.conflict(
                     "volume %s is still being mounted: try again when its server responds, or the kernel has given up"
                             .formatted(name));
         }
         // A daemon may have died while the volume's own file system was mounted. It must be unmounted first,
         // otherwise its files would be deleted.
-        HostMounts.detach(folder.resolve(DATA));
+        HostMounts.detach(folder.resolve(DATA_DIRECTORY));
         // The description goes last, so that a volume whose removal failed still has it.
-        Subvolumes.delete(folder.resolve(DATA));
+        Subvolumes.delete(folder.resolve(DATA_DIRECTORY));
         Subvolumes.delete(folder);
         DurableFile.flush(root);
     }
@@ -332,7 +332,7 @@ public final class Volumes {
 
     /// The directory of Docker from which a volume has come, or to which it has gone.
     public Optional<Path> pathInDocker(String name) throws IOException {
-        return new DurableFile(root.resolve(name).resolve(IN_DOCKER))
+        return new DurableFile(root.resolve(name).resolve(DOCKER_PATH_FILE))
                 .read()
                 .map(path -> Path.of(new String(path, StandardCharsets.UTF_8)));
     }
@@ -348,14 +348,14 @@ public final class Volumes {
     public synchronized void exchangeWithDocker(String name, Map<String, String> labels, Path inDocker, Rename rename)
             throws IOException {
         Path folder = root.resolve(name);
-        new DurableFile(folder.resolve(IN_DOCKER)).write(inDocker.toString().getBytes(StandardCharsets.UTF_8));
+        new DurableFile(folder.resolve(DOCKER_PATH_FILE)).write(inDocker.toString().getBytes(StandardCharsets.UTF_8));
         if (!hasData(folder)) {
-            dropClaim(folder.resolve(DATA));
-            new DurableFile(folder.resolve(ABOUT))
+            dropClaim(folder.resolve(DATA_DIRECTORY));
+            new DurableFile(folder.resolve(METADATA_FILE))
                     .write(Codec.JSON.write(new VolumeMetadata(Instant.now(), new TreeMap<>(labels), Map.of())));
             DurableFile.flush(root);
         }
-        rename.run(folder.resolve(DATA));
+        rename.run(folder.resolve(DATA_DIRECTORY));
     }
 
     /// The parent of all volumes. Names in it that begin with a dot belong to no volume.
@@ -364,15 +364,15 @@ public final class Volumes {
     }
 
     /// Gives a volume another name, which no volume has.
-    public synchronized void rename(String name, String next) throws IOException {
-        DurableFile.rename(root.resolve(name), root.resolve(next));
+    public synchronized void rename(String name, String newName) throws IOException {
+        DurableFile.rename(root.resolve(name), root.resolve(newName));
     }
 
     /// Makes a directory of the same file system a volume. Its files are in its subdirectory `_data`.
     ///
     /// @throws IOException also if a volume has the name
     public synchronized void install(Path folder, String name, Map<String, String> labels) throws IOException {
-        new DurableFile(folder.resolve(ABOUT))
+        new DurableFile(folder.resolve(METADATA_FILE))
                 .write(Codec.JSON.write(new VolumeMetadata(Instant.now(), new TreeMap<>(labels), Map.of())));
         if (find(name).isEmpty()) {
             // What is left of a volume whose files somebody has deleted.

@@ -21,13 +21,13 @@ public record Accounts(String passwd, String group) {
     private static final long LARGEST_FILE_BYTES = 1 << 20;
 
     /// Linux allows no more (`NGROUPS_MAX`).
-    private static final int MOST_GROUPS = 65_536;
+    private static final int GROUPS_MAX = 65_536;
 
     /// The kernel takes the next number for "no change", which would leave the process to root.
     private static final long LARGEST_ID = 0xfffffffeL;
 
     /// Java cannot load classes where a container's root is the root. Naming them here loads them before.
-    static final List<Class<?>> NEEDED_INSIDE =
+    static final List<Class<?>> PRELOADED_CLASSES =
             List.of(Identity.class, User.class, Group.class, ContainersException.Reason.class);
 
     private record User(String name, long uid, long gid) {}
@@ -55,7 +55,7 @@ public record Accounts(String passwd, String group) {
         long gid = user.map(User::gid).orElse(0L);
         if (groupPart.isEmpty()) {
             user.ifPresent(known -> groups().filter(candidate -> candidate.members.contains("," + known.name + ","))
-                    .limit(MOST_GROUPS + 1L)
+                    .limit(GROUPS_MAX + 1L)
                     .forEach(candidate -> groups.add(candidate.gid)));
         } else {
             gid = resolveGid(groupPart);
@@ -65,8 +65,8 @@ public record Accounts(String passwd, String group) {
         for (var name : additional) {
             groups.add(resolveGid(name));
         }
-        if (groups.size() > MOST_GROUPS) {
-            throw invalid("user %s is in more than %d groups".formatted(userPart, MOST_GROUPS));
+        if (groups.size() > GROUPS_MAX) {
+            throw invalid("user %s is in more than %d groups".formatted(userPart, GROUPS_MAX));
         }
         return new Identity(uid, gid, List.copyOf(groups));
     }

@@ -24,26 +24,26 @@ import java.util.Optional;
 /// and hashed only once. If containerd does not find the file, it gets the bytes instead. Only one thread may use
 /// this, and only one instance may write a file of this name.
 public final class BlobFile implements AutoCloseable {
-    private static final int PIECE_BYTES = 1 << 20;
+    private static final int CHUNK_BYTES = 1 << 20;
     /// The disk gets the bytes while more arrive, so that little is left to wait for at the end.
     private static final int FLUSH_BYTES = 16 << 20;
 
-    private final ImageImport making;
+    private final ImageImport imageImport;
     private final PartialBlobs partial;
     private final Path file;
     private final Path blobs;
     private final FileChannel channel;
     private final MessageDigest hash = Hashes.sha256();
     private long offset;
-    private long flushed;
-    private Optional<Thread> flushing = Optional.empty();
+    private long flushedOffset;
+    private Optional<Thread> flushThread = Optional.empty();
     private volatile Optional<IOException> flushFailure = Optional.empty();
 
     /// @param file taken from `partial`; if it exists, its content is continued
     /// @param blobs containerd's directory of complete blobs
-    BlobFile(ImageImport making, PartialBlobs partial, Path file, Path blobs) throws IOException {
+    BlobFile(ImageImport imageImport, PartialBlobs partial, Path file, Path blobs) throws IOException {
         this.partial = partial;
-        this.making = making;
+        this.imageImport = imageImport;
         this.file = file;
         this.blobs = blobs;
         Files.createDirectories(file.getParent());
@@ -52,7 +52,7 @@ public final class BlobFile implements AutoCloseable {
             Files.delete(file);
         }
         channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, channel.size()));
+        ByteBuffer piece = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, channel.size()));
         for (int count = piece.capacity() == 0 ? -1 : 0; count >= 0; count = channel.read(piece.clear())) {
             hash.update(piece.array(), 0, count);
             offset += count;
@@ -69,9 +69,9 @@ public final class BlobFile implements AutoCloseable {
         while (bytes.hasRemaining()) {
             offset += channel.write(bytes, offset);
         }
-        if (offset - flushed >= FLUSH_BYTES && flushing.filter(Thread::isAlive).isEmpty()) {
-            flushed = offset;
-            flushing =
+        if (offset - flushedOffset >= FLUSH_BYTES && flushThread.filter(Thread::isAlive).isEmpty()) {
+            flushedOffset = offset;
+            flushThread =
                     Optional.of(Thread.ofPlatform().daemon().name("blob-flush").start(this::flush));
         }
     }
@@ -87,8 +87,8 @@ public final class BlobFile implements AutoCloseable {
     /// The kernel reports a failed write only once, so an earlier flush may have received the error.
     private void flushRest() throws IOException {
         try {
-            if (flushing.isPresent()) {
-                flushing.get().join();
+            if (flushThread.isPresent()) {
+                flushThread.get().join();
             }
         } catch (InterruptedException _) {
             throw Interrupts.failure("interrupted while a blob was written");
@@ -134,7 +134,7 @@ public final class BlobFile implements AutoCloseable {
         flushRest();
         try {
             link(file, blobs.resolve(digest.replace(':', '/')));
-            try (var writer = making.write(digest, offset)) {
+            try (var writer = imageImport.write(digest, offset)) {
                 if (!writer.isFinished() && writer.offset() < offset) {
                     uploadRemainder(writer);
                 }
@@ -158,7 +158,7 @@ public final class BlobFile implements AutoCloseable {
 
     private void uploadRemainder(ContentWriter writer) throws IOException {
         try (InputStream in = Channels.newInputStream(channel.position(writer.offset()))) {
-            var piece = new byte[PIECE_BYTES];
+            var piece = new byte[CHUNK_BYTES];
             for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
                 writer.write(piece, 0, count);
             }

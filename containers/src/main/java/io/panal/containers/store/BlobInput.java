@@ -11,29 +11,29 @@ import java.io.InputStream;
 
 /// Reads a blob from containerd in pieces. Closing it early cancels the transfer.
 final class BlobInput extends BlockInput {
-    private final BlockingClientCall<?, ReadContentResponse> pieces;
-    private InputStream piece = InputStream.nullInputStream();
+    private final BlockingClientCall<?, ReadContentResponse> chunks;
+    private InputStream currentChunk = InputStream.nullInputStream();
     private boolean ended;
 
-    BlobInput(BlockingClientCall<?, ReadContentResponse> pieces) {
-        this.pieces = pieces;
+    BlobInput(BlockingClientCall<?, ReadContentResponse> chunks) {
+        this.chunks = chunks;
     }
 
     @Override
     public int read(byte[] into, int start, int length) throws IOException {
-        int count = piece.read(into, start, length);
+        int count = currentChunk.read(into, start, length);
         while (count < 0 && !ended) {
             readNextChunk();
-            count = piece.read(into, start, length);
+            count = currentChunk.read(into, start, length);
         }
         return count;
     }
 
     private void readNextChunk() throws IOException {
         try {
-            var response = pieces.read();
+            var response = chunks.read();
             ended = response == null;
-            piece = response == null
+            currentChunk = response == null
                     ? InputStream.nullInputStream()
                     : response.getData().newInput();
         } catch (StatusException refused) {
@@ -50,7 +50,7 @@ final class BlobInput extends BlockInput {
     public void close() {
         if (!ended) {
             ended = true;
-            pieces.cancel("the reader has closed the blob", null);
+            chunks.cancel("the reader has closed the blob", null);
         }
     }
 }

@@ -11,30 +11,30 @@ public enum Compression {
     ZSTD("28b52ffd", "+zstd");
 
     /// Number of bytes at the beginning of a blob that show its compression.
-    public static final int LONGEST_MARK = 4;
+    public static final int MAGIC_BYTES_MAX = 4;
 
-    private static final String ARCHIVE = "application/vnd.oci.image.layer.v1.tar";
+    private static final String TAR_MEDIA_TYPE = "application/vnd.oci.image.layer.v1.tar";
 
-    private final String mark;
-    private final String suffix;
+    private final String magicHex;
+    private final String mediaTypeSuffix;
 
-    /// @param mark first bytes of a compressed blob, in hexadecimal
-    Compression(String mark, String suffix) {
-        this.mark = mark;
-        this.suffix = suffix;
+    /// @param magicHex first bytes of a compressed blob, in hexadecimal
+    Compression(String magicHex, String mediaTypeSuffix) {
+        this.magicHex = magicHex;
+        this.mediaTypeSuffix = mediaTypeSuffix;
     }
 
     /// @param head the first bytes of a layer
     public static Compression of(byte[] head) {
         String text = HexFormat.of().formatHex(head);
         return Stream.of(GZIP, ZSTD)
-                .filter(known -> text.startsWith(known.mark))
+                .filter(known -> text.startsWith(known.magicHex))
                 .findFirst()
                 .orElse(NONE);
     }
 
     /// The layer's media type in OCI's manifests.
     public String mediaType() {
-        return ARCHIVE + suffix;
+        return TAR_MEDIA_TYPE + mediaTypeSuffix;
     }
 }

@@ -64,7 +64,7 @@ public final class Containerd implements AutoCloseable {
     private final EventLoopGroup loop;
     private final ShimGroups shims = new ShimGroups();
     private final ManagedChannel channel;
-    private final Channel namespaced;
+    private final Channel namespacedChannel;
 
     private Containerd(Path socket) {
         this.socket = socket;
@@ -82,7 +82,7 @@ public final class Containerd implements AutoCloseable {
                 .build();
         var headers = new Metadata();
         headers.put(NAMESPACE_HEADER, NAMESPACE);
-        namespaced = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+        namespacedChannel = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     /// Connects, and creates Panal's namespace if it does not exist.
@@ -100,7 +100,7 @@ public final class Containerd implements AutoCloseable {
     }
 
     private void makeNamespace() throws ContainersException {
-        var stub = withDefaultTimeout(NamespacesGrpc.newBlockingStub(namespaced));
+        var stub = withDefaultTimeout(NamespacesGrpc.newBlockingStub(namespacedChannel));
         var request = CreateNamespaceRequest.newBuilder()
                 .setNamespace(Namespace.newBuilder().setName(NAMESPACE))
                 .build();
@@ -161,41 +161,41 @@ public final class Containerd implements AutoCloseable {
     }
 
     public ContainersBlockingStub containers() {
-        return withDefaultTimeout(ContainersGrpc.newBlockingStub(namespaced));
+        return withDefaultTimeout(ContainersGrpc.newBlockingStub(namespacedChannel));
     }
 
     public TasksBlockingStub tasks() {
-        return withDefaultTimeout(TasksGrpc.newBlockingStub(namespaced));
+        return withDefaultTimeout(TasksGrpc.newBlockingStub(namespacedChannel));
     }
 
     public SnapshotsBlockingStub snapshots() {
-        return withDefaultTimeout(SnapshotsGrpc.newBlockingStub(namespaced));
+        return withDefaultTimeout(SnapshotsGrpc.newBlockingStub(namespacedChannel));
     }
 
     ImagesBlockingStub images() {
-        return withDefaultTimeout(ImagesGrpc.newBlockingStub(namespaced));
+        return withDefaultTimeout(ImagesGrpc.newBlockingStub(namespacedChannel));
     }
 
     LeasesBlockingStub leases() {
-        return withDefaultTimeout(LeasesGrpc.newBlockingStub(namespaced));
+        return withDefaultTimeout(LeasesGrpc.newBlockingStub(namespacedChannel));
     }
 
     /// Without a deadline, because the stream may last for any time.
     public EventsBlockingStub events() {
-        return EventsGrpc.newBlockingStub(namespaced);
+        return EventsGrpc.newBlockingStub(namespacedChannel);
     }
 
     ContentBlockingStub content() {
-        return withLongTimeout(ContentGrpc.newBlockingStub(namespaced));
+        return withLongTimeout(ContentGrpc.newBlockingStub(namespacedChannel));
     }
 
     ContentBlockingV2Stub contentStreams() {
         // Without a deadline, because a large blob may take any time.
-        return ContentGrpc.newBlockingV2Stub(namespaced).withWaitForReady();
+        return ContentGrpc.newBlockingV2Stub(namespacedChannel).withWaitForReady();
     }
 
     DiffBlockingStub diff() {
-        return withLongTimeout(DiffGrpc.newBlockingStub(namespaced));
+        return withLongTimeout(DiffGrpc.newBlockingStub(namespacedChannel));
     }
 
     /// The same stub, but a lease protects the objects that it creates from garbage collection.

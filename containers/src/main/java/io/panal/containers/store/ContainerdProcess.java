@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
 /// file. If it dies, it is started again; its containers continue meanwhile, because each has a shim.
 public final class ContainerdProcess implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ContainerdProcess.class.getName());
-    private static final Set<String> OF_SYSTEMD =
+    private static final Set<String> SYSTEMD_VARIABLES =
             Set.of("NOTIFY_SOCKET", "LISTEN_PID", "LISTEN_FDS", "LISTEN_FDNAMES", "WATCHDOG_PID", "WATCHDOG_USEC");
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
@@ -43,14 +43,14 @@ public final class ContainerdProcess implements AutoCloseable {
     private static final Pattern DATABASE_FAILURE =
             Pattern.compile("failed to load plugin " + Pattern.quote(DATABASE_PLUGIN) + "\" error=\"?([^\"]*)");
 
-    private final Path root;
-    private final Path state;
+    private final Path rootDirectory;
+    private final Path stateDirectory;
     private volatile ProcessHandle process;
     private volatile boolean stopping;
 
     private ContainerdProcess(Path root, Path state) throws IOException {
-        this.root = root;
-        this.state = state;
+        this.rootDirectory = root;
+        this.stateDirectory = state;
         Files.createDirectories(root);
         Files.createDirectories(state);
         var running = findRunningProcess();
@@ -94,7 +94,7 @@ public final class ContainerdProcess implements AutoCloseable {
 
     /// containerd 1.6 listens even if a plugin has failed, and tells the reason only to its log.
     private String describePluginFailure(ContainersException refused) throws IOException {
-        Path log = state.resolve("containerd.log");
+        Path log = stateDirectory.resolve("containerd.log");
         Optional<String> cause;
         try (var lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
             cause = lines.map(DATABASE_FAILURE::matcher)
@@ -109,12 +109,12 @@ public final class ContainerdProcess implements AutoCloseable {
         return """
                 containerd cannot open its database %s: %s. If the file is damaged, move the whole directory %s away \
                 and start the daemon again, or restart the host if containers still run. Containers and images must \
-                then be made again; volumes and the containers' log files stay. See %s""".formatted(root.resolve(DATABASE_PLUGIN).resolve("meta.db"), cause.get(), root, log);
+                then be made again; volumes and the containers' log files stay. See %s""".formatted(rootDirectory.resolve(DATABASE_PLUGIN).resolve("meta.db"), cause.get(), rootDirectory, log);
     }
 
     /// The path of containerd's socket.
     public Path socket() {
-        return state.resolve("containerd.sock");
+        return stateDirectory.resolve("containerd.sock");
     }
 
     public long pid() {
@@ -146,11 +146,11 @@ public final class ContainerdProcess implements AutoCloseable {
     }
 
     private Path pidFile() {
-        return state.resolve("containerd.pid");
+        return stateDirectory.resolve("containerd.pid");
     }
 
     private Path configuration() {
-        return state.resolve("config.toml");
+        return stateDirectory.resolve("config.toml");
     }
 
     private Optional<ProcessHandle> findRunningProcess() throws IOException {
@@ -169,7 +169,7 @@ public final class ContainerdProcess implements AutoCloseable {
     }
 
     private ProcessHandle launch() throws IOException {
-        Files.writeString(configuration(), ContainerdSettings.toml(root, state, socket()));
+        Files.writeString(configuration(), ContainerdSettings.toml(rootDirectory, stateDirectory, socket()));
         Files.deleteIfExists(socket());
         var command = new ArrayList<>(Priority.normalPriorityCommand());
         command.addAll(
@@ -177,8 +177,8 @@ public final class ContainerdProcess implements AutoCloseable {
         var builder = new ProcessBuilder(command);
         // These variables are only for the daemon. If runc saw them, it would treat a container as a service of
         // systemd.
-        builder.environment().keySet().removeAll(OF_SYSTEMD);
-        var log = state.resolve("containerd.log").toFile();
+        builder.environment().keySet().removeAll(SYSTEMD_VARIABLES);
+        var log = stateDirectory.resolve("containerd.log").toFile();
         builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
@@ -196,11 +196,11 @@ public final class ContainerdProcess implements AutoCloseable {
         var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         while (!isListening()) {
             if (!process.isAlive()) {
-                throw new IOException("containerd ended while it started; see " + state.resolve("containerd.log"));
+                throw new IOException("containerd ended while it started; see " + stateDirectory.resolve("containerd.log"));
             }
             if (timeout.isOver(ProcessActivity.of(process))) {
                 throw new IOException("containerd does not respond on %s %s; see %s"
-                        .formatted(socket(), timeout.describeElapsed(), state.resolve("containerd.log")));
+                        .formatted(socket(), timeout.describeElapsed(), stateDirectory.resolve("containerd.log")));
             }
             if (timeout.isReminderDue()) {
                 LOG.log(

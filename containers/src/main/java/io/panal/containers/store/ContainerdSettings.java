@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 final class ContainerdSettings {
     /// Plugins that Panal does not use and that cost start time and memory: those for Kubernetes, other
     /// snapshotters, tracing. The names are those of 1.6 and 2.x; containerd ignores unknown ones.
-    private static final List<String> DISABLED = List.of(
+    private static final List<String> DISABLED_PLUGINS = List.of(
             "io.containerd.grpc.v1.cri",
             "io.containerd.cri.v1.images",
             "io.containerd.cri.v1.runtime",
@@ -29,7 +29,7 @@ final class ContainerdSettings {
     private ContainerdSettings() {}
 
     static String toml(Path root, Path state, Path socket) {
-        var disabled = DISABLED.stream().map("\"%s\""::formatted).collect(Collectors.joining(", "));
+        var disabled = DISABLED_PLUGINS.stream().map("\"%s\""::formatted).collect(Collectors.joining(", "));
         return """
                 version = 2
                 root = "%s"

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only one thread may use it. If it is closed before [#commit], the written bytes remain for the next attempt.
 public final class ContentWriter implements AutoCloseable {
-    private static final long SHORTEST_PAUSE_MILLIS = 5;
-    private static final long LONGEST_PAUSE_MILLIS = 200;
-    private static final int PIECE_BYTES = 1 << 20;
+    private static final long BACKOFF_MILLIS_MIN = 5;
+    private static final long BACKOFF_MILLIS_MAX = 200;
+    private static final int CHUNK_BYTES = 1 << 20;
 
     private final ContentBlockingV2Stub stub;
     private final String reference;
@@ -40,7 +40,7 @@ public final class ContentWriter implements AutoCloseable {
     /// Reads how much of the blob exists. If another writer is active, waits for it, because the blob is usually
     /// complete afterwards.
     private void awaitWriteLock() throws ContainersException {
-        for (long pause = SHORTEST_PAUSE_MILLIS; isLocked(); pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
+        for (long pause = BACKOFF_MILLIS_MIN; isLocked(); pause = Math.min(2 * pause, BACKOFF_MILLIS_MAX)) {
             try {
                 Thread.sleep(pause);
             } catch (InterruptedException _) {
@@ -94,7 +94,7 @@ public final class ContentWriter implements AutoCloseable {
     public void write(byte[] bytes, int start, int length) throws ContainersException {
         int sent = 0;
         while (sent < length) {
-            int piece = Math.min(PIECE_BYTES, length - sent);
+            int piece = Math.min(CHUNK_BYTES, length - sent);
             send(WriteAction.WRITE, ByteString.copyFrom(bytes, start + sent, piece));
             offset = receive().getOffset();
             sent += piece;

@@ -177,9 +177,9 @@ public final class ImageDocuments {
     }
 
     /// As [#gcLabels], for the manifests of an index that this host has.
-    static Map<String, String> gcLabels(Stream<Blob> held) {
+    static Map<String, String> gcLabels(Stream<Blob> manifests) {
         var labels = new LinkedHashMap<String, String>();
-        held.forEach(blob -> labels.put("containerd.io/gc.ref.content.m." + labels.size(), blob.digest()));
+        manifests.forEach(blob -> labels.put("containerd.io/gc.ref.content.m." + labels.size(), blob.digest()));
         return labels;
     }
 }

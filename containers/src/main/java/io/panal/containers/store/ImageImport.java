@@ -39,13 +39,13 @@ import tools.jackson.databind.node.ObjectNode;
 /// after [#complete], the image's names do.
 public final class ImageImport implements AutoCloseable {
     private static final String OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
-    private static final String LEASE = "panal-import-";
-    private static final int PIECE_BYTES = 1 << 18;
+    private static final String LEASE_PREFIX = "panal-import-";
+    private static final int CHUNK_BYTES = 1 << 18;
     private static final Duration LEASE_VALIDITY = Duration.ofHours(24);
 
     private final Containerd containerd;
     private final ImageStore store;
-    private final String lease = LEASE + UUID.randomUUID();
+    private final String lease = LEASE_PREFIX + UUID.randomUUID();
     private final LayerUnpacking unpacking;
 
     ImageImport(Containerd containerd, ImageStore store) throws ContainersException {
@@ -67,7 +67,7 @@ public final class ImageImport implements AutoCloseable {
     static void deleteStaleLeases(Containerd containerd) throws ContainersException {
         var leases = Containerd.call(() -> containerd.leases().list(ListRequest.getDefaultInstance()));
         for (var lease : leases.getLeasesList()) {
-            if (lease.getId().startsWith(LEASE)) {
+            if (lease.getId().startsWith(LEASE_PREFIX)) {
                 deleteLease(
                         containerd,
                         DeleteRequest.newBuilder()
@@ -235,7 +235,7 @@ public final class ImageImport implements AutoCloseable {
     /// @param unpacked digest of the uncompressed layer; empty if the layer is not compressed
     public ImageLayer addLayer(InputStream content, long sizeBytes, Optional<String> unpacked) throws IOException {
         var compression = Compression.NONE;
-        var piece = new byte[PIECE_BYTES];
+        var piece = new byte[CHUNK_BYTES];
         try (var blob = store.openBlobFile(this, Optional.empty())) {
             for (long left = sizeBytes; left > 0; ) {
                 int count = content.readNBytes(piece, 0, (int) Math.min(piece.length, left));
@@ -243,7 +243,7 @@ public final class ImageImport implements AutoCloseable {
                     throw new EOFException("unexpected EOF");
                 }
                 if (left == sizeBytes) {
-                    compression = Compression.of(Arrays.copyOf(piece, Compression.LONGEST_MARK));
+                    compression = Compression.of(Arrays.copyOf(piece, Compression.MAGIC_BYTES_MAX));
                 }
                 blob.write(ByteBuffer.wrap(piece, 0, count));
                 left -= count;
@@ -336,8 +336,8 @@ public final class ImageImport implements AutoCloseable {
         return createImage(layers, config, names, _ -> {});
     }
 
-    /// @param finish changes the manifest before it is written
-    public StoredImage createImage(List<ImageLayer> layers, byte[] config, List<String> names, Consumer<ObjectNode> finish)
+    /// @param editManifest changes the manifest before it is written
+    public StoredImage createImage(List<ImageLayer> layers, byte[] config, List<String> names, Consumer<ObjectNode> editManifest)
             throws ContainersException {
         var manifest = JsonMapper.shared().createObjectNode();
         manifest.put("schemaVersion", 2);
@@ -350,7 +350,7 @@ public final class ImageImport implements AutoCloseable {
                     .put("digest", layer.digest())
                     .put("size", layer.sizeBytes());
         }
-        finish.accept(manifest);
+        editManifest.accept(manifest);
         var bytes = JsonMapper.shared().writeValueAsBytes(manifest);
         write(ImageDocuments.digest(config), config);
         write(ImageDocuments.digest(bytes), bytes);
@@ -361,8 +361,8 @@ public final class ImageImport implements AutoCloseable {
     /// Creates an index that keeps all its images. The store shows it as the first of them.
     ///
     /// @param images each for another platform
-    /// @param finish changes the index before it is written
-    public StoredImage createIndex(List<StoredImage> images, List<String> names, Consumer<ObjectNode> finish)
+    /// @param editIndex changes the index before it is written
+    public StoredImage createIndex(List<StoredImage> images, List<String> names, Consumer<ObjectNode> editIndex)
             throws ContainersException {
         var index =
                 JsonMapper.shared().createObjectNode().put("schemaVersion", 2).put("mediaType", MediaType.OCI_INDEX);
@@ -376,7 +376,7 @@ public final class ImageImport implements AutoCloseable {
                             .put("size", manifest.sizeBytes())
                             .putObject("platform"));
         }
-        finish.accept(index);
+        editIndex.accept(index);
         var bytes = JsonMapper.shared().writeValueAsBytes(index);
         var digest = ImageDocuments.digest(bytes);
         write(digest, bytes);

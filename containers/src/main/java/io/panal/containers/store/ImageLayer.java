@@ -9,11 +9,11 @@ import java.util.stream.Stream;
 /// @param digest the digest of its blob
 /// @param unpacked digest of the uncompressed archive; equal to `digest` if the blob is not compressed
 public record ImageLayer(String mediaType, String digest, String unpacked, long sizeBytes) {
-    private static final String DOCKER = "application/vnd.docker.image.rootfs.diff.tar";
+    private static final String DOCKER_LAYER_TYPE = "application/vnd.docker.image.rootfs.diff.tar";
 
     /// Docker's name for one of OCI's media types of layers.
     public static String dockerType(String oci) {
-        return oci.replace(MediaType.OCI_LAYER + "+", DOCKER + ".").replace(MediaType.OCI_LAYER, DOCKER);
+        return oci.replace(MediaType.OCI_LAYER + "+", DOCKER_LAYER_TYPE + ".").replace(MediaType.OCI_LAYER, DOCKER_LAYER_TYPE);
     }
 
     /// Adds a layer on top of others.
@@ -24,7 +24,7 @@ public record ImageLayer(String mediaType, String digest, String unpacked, long 
     /// The same layer with OCI's media type, for images that are created here, whose manifests are OCI's.
     ImageLayer asOci() {
         return new ImageLayer(
-                mediaType.replace(DOCKER + ".", MediaType.OCI_LAYER + "+").replace(DOCKER, MediaType.OCI_LAYER),
+                mediaType.replace(DOCKER_LAYER_TYPE + ".", MediaType.OCI_LAYER + "+").replace(DOCKER_LAYER_TYPE, MediaType.OCI_LAYER),
                 digest,
                 unpacked,
                 sizeBytes);

@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 final class ImageRecords {
     private static final System.Logger LOG = System.getLogger(ImageRecords.class.getName());
     /// Names consist of printable ASCII characters.
-    private static final int FIRST = '!';
+    private static final int NAME_CHAR_MIN = '!';
 
-    private static final int LAST = '~';
+    private static final int NAME_CHAR_MAX = '~';
 
     private final Containerd containerd;
     private final Consumer<Image> receiver;
@@ -29,7 +29,7 @@ final class ImageRecords {
 
     void readAll() throws ContainersException {
         if (!read(ListImagesRequest.getDefaultInstance())) {
-            readHalves(FIRST, LAST, "");
+            readHalves(NAME_CHAR_MIN, NAME_CHAR_MAX, "");
         }
     }
 
@@ -46,7 +46,7 @@ final class ImageRecords {
         if (!read(nameFilterRequest("^" + escapeString(longer) + "$"))) {
             LOG.log(Level.ERROR, () -> "set aside an image whose record is too large name=" + longer);
         }
-        readPart(FIRST, LAST, longer);
+        readPart(NAME_CHAR_MIN, NAME_CHAR_MAX, longer);
     }
 
     private void readPart(int first, int last, String suffix) throws ContainersException {

@@ -73,18 +73,18 @@ public final class ImageStore {
     private final CachedImages cached;
 
     /// An import relies on the blobs and layers that it has found, so [#evict] waits for a time without imports.
-    private final Set<ImageImport> imports = new HashSet<>();
+    private final Set<ImageImport> activeImports = new HashSet<>();
 
     /// Held to evict an image, and to begin what an eviction must not disturb.
-    private final ReentrantLock eviction = new ReentrantLock();
+    private final ReentrantLock evictionLock = new ReentrantLock();
     /// A copy of containerd's names, which only Panal changes in its namespace.
     private final Map<String, Descriptor> names = new ConcurrentHashMap<>();
 
     /// By digest of the manifest or index, whose content never changes. Lists of images share these values, so
     /// the limit for their sum limits the lists too.
-    private final Map<String, ImageMetadata> described = new ConcurrentHashMap<>();
+    private final Map<String, ImageMetadata> metadataCache = new ConcurrentHashMap<>();
 
-    private final long mostMemoryBytes;
+    private final long cacheBytesMax;
     private final MemoryAccount.Claim memory =
             MemoryAccount.OF_DAEMON.open(new MemoryOwner("images", 100), "the settings");
 
@@ -102,9 +102,9 @@ public final class ImageStore {
         this(containerd, data, MemoryAccount.OF_DAEMON.capacityBytes() / 2);
     }
 
-    /// @param mostMemoryBytes the memory for the descriptions of all images together
-    ImageStore(Containerd containerd, Path data, long mostMemoryBytes) throws IOException {
-        this.mostMemoryBytes = mostMemoryBytes;
+    /// @param cacheBytesMax the memory for the descriptions of all images together
+    ImageStore(Containerd containerd, Path data, long cacheBytesMax) throws IOException {
+        this.cacheBytesMax = cacheBytesMax;
         this.containerd = containerd;
         this.blobs = data.resolve("containerd/io.containerd.content.v1.content/blobs");
         this.snapshots = data.resolve("containerd");
@@ -121,16 +121,16 @@ public final class ImageStore {
 
     /// Begins to add an image.
     public ImageImport beginImport() throws ContainersException {
-        var making = new ImageImport(containerd, this);
-        try (var _ = HeldLock.lock(eviction)) {
-            imports.add(making);
+        var imageImport = new ImageImport(containerd, this);
+        try (var _ = HeldLock.lock(evictionLock)) {
+            activeImports.add(imageImport);
         }
-        return making;
+        return imageImport;
     }
 
-    void onImportClosed(ImageImport making) {
-        try (var _ = HeldLock.lock(eviction)) {
-            imports.remove(making);
+    void onImportClosed(ImageImport imageImport) {
+        try (var _ = HeldLock.lock(evictionLock)) {
+            activeImports.remove(imageImport);
         }
     }
 
@@ -169,8 +169,8 @@ public final class ImageStore {
     ///
     /// @return false if it was used after `lastUse`, has become its user's, or an import is in progress
     public boolean evict(String digest, Instant lastUse) throws ContainersException {
-        try (var _ = HeldLock.lock(eviction)) {
-            if (!imports.isEmpty() || !cached.isUnusedSince(digest, lastUse)) {
+        try (var _ = HeldLock.lock(evictionLock)) {
+            if (!activeImports.isEmpty() || !cached.isUnusedSince(digest, lastUse)) {
                 return false;
             }
             for (String name : namesByDigest().getOrDefault(digest, List.of())) {
@@ -182,7 +182,7 @@ public final class ImageStore {
 
     /// Looks a name up for somebody who is about to use its image, which then stays for a while.
     private @Nullable Descriptor findAndRecordUse(String name) {
-        try (var _ = HeldLock.lock(eviction)) {
+        try (var _ = HeldLock.lock(evictionLock)) {
             var target = names.get(name);
             if (target != null) {
                 cached.recordUse(target.getDigest());
@@ -211,10 +211,10 @@ public final class ImageStore {
     }
 
     /// @param digest the digest of a blob that no other import is writing; empty if it is not known yet
-    BlobFile openBlobFile(ImageImport making, Optional<String> digest) throws IOException {
+    BlobFile openBlobFile(ImageImport imageImport, Optional<String> digest) throws IOException {
         Path file = digest.map(partial::acquire).orElseGet(partial::acquireTemporary);
         try {
-            return new BlobFile(making, partial, file, blobs);
+            return new BlobFile(imageImport, partial, file, blobs);
         } catch (IOException failed) {
             partial.release(file);
             throw failed;
@@ -391,7 +391,7 @@ public final class ImageStore {
         var request =
                 DeleteImageRequest.newBuilder().setName(name).setSync(true).build();
         Containerd.callIgnoringMissing(() -> containerd.images().delete(request));
-        described.keySet().retainAll(namesByDigest().keySet());
+        metadataCache.keySet().retainAll(namesByDigest().keySet());
         memory.resize(cacheBytes());
     }
 
@@ -432,7 +432,7 @@ public final class ImageStore {
     /// The compression of a blob by its first bytes, because media types are sometimes wrong.
     public Compression compression(String digest) throws ContainersException {
         try (var in = open(digest, 0)) {
-            return Compression.of(in.readNBytes(Compression.LONGEST_MARK));
+            return Compression.of(in.readNBytes(Compression.MAGIC_BYTES_MAX));
         } catch (ContainersException refused) {
             throw refused;
         } catch (IOException impossible) {
@@ -520,13 +520,13 @@ public final class ImageStore {
         return describe(digest, namesByDigest().getOrDefault(digest, List.of()));
     }
 
-    private StoredImage describe(String digest, List<String> itsNames) throws ContainersException {
-        var known = cachedMetadata(digest);
-        return new StoredImage(itsNames, digest, known.layers, known.created, known.configuration);
+    private StoredImage describe(String digest, List<String> imageNames) throws ContainersException {
+        var metadata = cachedMetadata(digest);
+        return new StoredImage(imageNames, digest, metadata.layers, metadata.created, metadata.configuration);
     }
 
     private ImageMetadata cachedMetadata(String digest) throws ContainersException {
-        var known = described.get(digest);
+        var known = metadataCache.get(digest);
         try {
             return known == null ? addToCache(digest, load(digest)) : known;
         } catch (JacksonException wrong) {
@@ -535,16 +535,16 @@ public final class ImageStore {
     }
 
     private synchronized ImageMetadata addToCache(String digest, ImageMetadata image) throws ContainersException {
-        long bytes = cacheBytes() + (described.containsKey(digest) ? 0 : image.memoryBytes());
-        if (bytes > mostMemoryBytes || !memory.tryResize(bytes, mostMemoryBytes / 4)) {
+        long bytes = cacheBytes() + (metadataCache.containsKey(digest) ? 0 : image.memoryBytes());
+        if (bytes > cacheBytesMax || !memory.tryResize(bytes, cacheBytesMax / 4)) {
             throw ContainersException.failure("too many images, or too large settings in them, for the daemon's memory: "
                     + "remove images or build cache, or give the daemon more memory with PANAL_DAEMON_HEAP");
         }
-        return described.computeIfAbsent(digest, _ -> image);
+        return metadataCache.computeIfAbsent(digest, _ -> image);
     }
 
     private long cacheBytes() {
-        return described.values().stream().mapToLong(ImageMetadata::memoryBytes).sum();
+        return metadataCache.values().stream().mapToLong(ImageMetadata::memoryBytes).sum();
     }
 
     private boolean isLastName(String name, Descriptor target) {
@@ -566,10 +566,10 @@ public final class ImageStore {
         }
         var id = manifest.get().configuration().digest();
         var configuration = ImageDocuments.parseConfiguration(id, readChecked(id));
-        var itself = new ImageManifest(ImageDocuments.mediaType(document), digest, document.length);
-        long memoryBytes = ImageDocuments.memoryBytes(manifest.get(), configuration, itself.mediaType());
+        var descriptor = new ImageManifest(ImageDocuments.mediaType(document), digest, document.length);
+        long memoryBytes = ImageDocuments.memoryBytes(manifest.get(), configuration, descriptor.mediaType());
         return new ImageMetadata(
-                itself, manifest.get(), configuration, measureLayers(configuration), createdAt(configuration), memoryBytes);
+                descriptor, manifest.get(), configuration, measureLayers(configuration), createdAt(configuration), memoryBytes);
     }
 
     private byte[] readChecked(String digest) throws ContainersException {

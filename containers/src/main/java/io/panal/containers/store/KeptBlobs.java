@@ -14,7 +14,7 @@ import java.util.UUID;
 /// Stores blobs until they are dropped, whether or not an image contains them. A blob that an image also contains
 /// is stored only once.
 public final class KeptBlobs {
-    private static final int PIECE_BYTES = 1 << 20;
+    private static final int CHUNK_BYTES = 1 << 20;
 
     private final Containerd containerd;
     private final String lease;
@@ -60,7 +60,7 @@ public final class KeptBlobs {
                 return;
             }
             in.skipNBytes(writer.offset());
-            var piece = new byte[PIECE_BYTES];
+            var piece = new byte[CHUNK_BYTES];
             for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
                 writer.write(piece, 0, count);
             }
@@ -86,9 +86,9 @@ public final class KeptBlobs {
 
     /// Starts containerd's garbage collection by ending an empty lease. Otherwise containerd chooses the time.
     private void triggerGarbageCollection() throws ContainersException {
-        String moment = lease + "-" + UUID.randomUUID();
-        createLease(moment);
-        deleteLease(moment);
+        String temporaryLease = lease + "-" + UUID.randomUUID();
+        createLease(temporaryLease);
+        deleteLease(temporaryLease);
     }
 
     private void deleteLease(String name) throws ContainersException {

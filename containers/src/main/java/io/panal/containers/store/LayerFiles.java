@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 
 /// Finds the directories of an image's layers, and its users.
 public final class LayerFiles {
-    private static final int KEPT_IMAGES = 64;
-    private static final int KEPT_LENGTH = 64 << 10;
+    private static final int CACHED_IMAGES_MAX = 64;
+    private static final int CACHED_LENGTH_MAX = 64 << 10;
 
     private final Containerd containerd;
     /// By name of the image's topmost snapshot, whose content never changes.
@@ -42,10 +42,10 @@ public final class LayerFiles {
         Path top = layers.getFirst();
         Accounts read =
                 PrivateRoot.runAfterMounting(() -> HostMounts.mountLayers(layers, top), top, () -> Accounts.readFromRoot(Path.of("/")));
-        if (accounts.size() >= KEPT_IMAGES) {
+        if (accounts.size() >= CACHED_IMAGES_MAX) {
             accounts.clear();
         }
-        if (read.passwd().length() + read.group().length() <= KEPT_LENGTH) {
+        if (read.passwd().length() + read.group().length() <= CACHED_LENGTH_MAX) {
             accounts.put(snapshot, read);
         }
         return read;

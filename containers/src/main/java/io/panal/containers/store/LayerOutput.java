@@ -15,14 +15,14 @@ import java.util.concurrent.TimeUnit;
 /// The writing thread may have another root than the daemon, so another thread calls containerd. Only one thread
 /// may write.
 public final class LayerOutput extends BlockOutput {
-    private static final int PIECE_BYTES = 1 << 20;
-    private static final int MOST_WAITING = 4;
-    private static final byte[] END = {};
+    private static final int CHUNK_BYTES = 1 << 20;
+    private static final int QUEUED_CHUNKS_MAX = 4;
+    private static final byte[] END_OF_STREAM = {};
 
-    private final BlockingQueue<byte[]> pieces = new ArrayBlockingQueue<>(MOST_WAITING);
+    private final BlockingQueue<byte[]> chunks = new ArrayBlockingQueue<>(QUEUED_CHUNKS_MAX);
     private final FutureTask<ImageLayer> upload;
-    private byte[] piece = new byte[PIECE_BYTES];
-    private int filled;
+    private byte[] currentChunk = new byte[CHUNK_BYTES];
+    private int filledBytes;
 
     LayerOutput(BlobFile blob) {
         upload = new FutureTask<>(() -> storeQueuedChunks(blob));
@@ -32,7 +32,7 @@ public final class LayerOutput extends BlockOutput {
 
     private ImageLayer storeQueuedChunks(BlobFile blob) throws IOException, InterruptedException {
         try (blob) {
-            for (byte[] next = pieces.take(); next.length > 0; next = pieces.take()) {
+            for (byte[] next = chunks.take(); next.length > 0; next = chunks.take()) {
                 blob.write(ByteBuffer.wrap(next));
             }
             long size = blob.offset();
@@ -45,21 +45,21 @@ public final class LayerOutput extends BlockOutput {
     public void write(byte[] bytes, int start, int length) throws IOException {
         int done = 0;
         while (done < length) {
-            int count = Math.min(length - done, piece.length - filled);
-            System.arraycopy(bytes, start + done, piece, filled, count);
-            filled += count;
+            int count = Math.min(length - done, currentChunk.length - filledBytes);
+            System.arraycopy(bytes, start + done, currentChunk, filledBytes, count);
+            filledBytes += count;
             done += count;
-            if (filled == piece.length) {
-                enqueue(piece);
-                piece = new byte[PIECE_BYTES];
-                filled = 0;
+            if (filledBytes == currentChunk.length) {
+                enqueue(currentChunk);
+                currentChunk = new byte[CHUNK_BYTES];
+                filledBytes = 0;
             }
         }
     }
 
-    private void enqueue(byte[] next) throws IOException {
+    private void enqueue(byte[] chunk) throws IOException {
         try {
-            while (!pieces.offer(next, 1, TimeUnit.SECONDS)) {
+            while (!chunks.offer(chunk, 1, TimeUnit.SECONDS)) {
                 if (upload.isDone()) {
                     throw failure(upload.exceptionNow());
                 }
@@ -72,10 +72,10 @@ public final class LayerOutput extends BlockOutput {
 
     /// Completes the layer, and waits until it is in the store.
     ImageLayer finish() throws IOException, InterruptedException {
-        if (filled > 0) {
-            enqueue(Arrays.copyOf(piece, filled));
+        if (filledBytes > 0) {
+            enqueue(Arrays.copyOf(currentChunk, filledBytes));
         }
-        enqueue(END);
+        enqueue(END_OF_STREAM);
         try {
             return upload.get();
         } catch (ExecutionException _) {

@@ -43,8 +43,8 @@ public final class OrphanedShims {
         return ours ? optionValue(words, "-id") : Optional.empty();
     }
 
-    private static Optional<String> optionValue(List<String> words, String option) {
-        int at = words.indexOf(option);
-        return at < 0 || at + 1 >= words.size() ? Optional.empty() : Optional.of(words.get(at + 1));
+    private static Optional<String> optionValue(List<String> arguments, String option) {
+        int at = arguments.indexOf(option);
+        return at < 0 || at + 1 >= arguments.size() ? Optional.empty() : Optional.of(arguments.get(at + 1));
     }
 }

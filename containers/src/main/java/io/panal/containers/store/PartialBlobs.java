@@ -16,7 +16,7 @@ import java.util.UUID;
 /// Safe for concurrent use.
 final class PartialBlobs {
     /// Prefix of files whose digest is not known, so that nobody can continue them.
-    private static final String UNKNOWN = "layer-";
+    private static final String UNKNOWN_DIGEST_PREFIX = "layer-";
 
     private static final Duration RETENTION = Duration.ofDays(1);
 
@@ -36,7 +36,7 @@ final class PartialBlobs {
     }
 
     private static boolean isResumable(Path file) {
-        return !String.valueOf(file.getFileName()).startsWith(UNKNOWN);
+        return !String.valueOf(file.getFileName()).startsWith(UNKNOWN_DIGEST_PREFIX);
     }
 
     private List<Path> files() throws IOException {
@@ -52,7 +52,7 @@ final class PartialBlobs {
 
     /// The file for a blob with an unknown digest. It is deleted when it is released.
     Path acquireTemporary() {
-        return acquire(UNKNOWN + UUID.randomUUID());
+        return acquire(UNKNOWN_DIGEST_PREFIX + UUID.randomUUID());
     }
 
     synchronized void release(Path file) throws IOException {

@@ -22,12 +22,12 @@ import java.util.function.BiConsumer;
 /// A group takes a fixed number of containers one after the other, and no more when some have ended.
 public final class ShimGroups {
 
-    private static final int SIZE = 8;
-    private static final int RECENT_MAX = 500;
+    private static final int GROUP_SIZE = 8;
+    private static final int RECENT_GROUPS_MAX = 500;
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration CALL_LIMIT = Duration.ofSeconds(3);
+    private static final Duration HUNG_CALL_THRESHOLD = Duration.ofSeconds(3);
 
-    private final Map<GroupKey, Group> open = new HashMap<>();
+    private final Map<GroupKey, Group> openGroups = new HashMap<>();
 
     /// The newest groups, whose containers may not have started yet.
     private final SequencedMap<String, Group> recent = new LinkedHashMap<>();
@@ -42,16 +42,16 @@ public final class ShimGroups {
         final String name = UUID.randomUUID().toString();
         final ReentrantLock lock = new ReentrantLock();
         final Set<String> members = new HashSet<>();
-        int given;
-        volatile int shim;
-        volatile Deadline call = Deadline.after(CALL_LIMIT);
+        int assignedCount;
+        volatile int shimPid;
+        volatile Deadline callDeadline = Deadline.after(HUNG_CALL_THRESHOLD);
 
         Optional<ProcessStatus> shimProcess() {
-            return ProcessStatus.of(shim).filter(status -> !status.hasEnded());
+            return ProcessStatus.of(shimPid).filter(status -> !status.hasEnded());
         }
 
         boolean isHung() {
-            return (lock.isLocked() && call.isOver())
+            return (lock.isLocked() && callDeadline.isOver())
                     || shimProcess().filter(ProcessStatus::isHeld).isPresent();
         }
     }
@@ -61,15 +61,15 @@ public final class ShimGroups {
     /// @param stack empty for the services outside any stack, which only administrators create
     public synchronized String assignGroup(String stack, int slot) {
         var lane = new GroupKey(stack, slot % 2 == 0);
-        Group group = open.get(lane);
-        if (group == null || group.given == SIZE || group.isHung()) {
+        Group group = openGroups.get(lane);
+        if (group == null || group.assignedCount == GROUP_SIZE || group.isHung()) {
             group = new Group();
-            open.put(lane, group);
+            openGroups.put(lane, group);
         }
-        group.given++;
+        group.assignedCount++;
         recent.putLast(group.name, group);
-        if (recent.size() > RECENT_MAX) {
-            open.values().remove(recent.sequencedValues().removeFirst());
+        if (recent.size() > RECENT_GROUPS_MAX) {
+            openGroups.values().remove(recent.sequencedValues().removeFirst());
         }
         return group.name;
     }
@@ -83,7 +83,7 @@ public final class ShimGroups {
     public int join(String name, String container, Call<Integer> create) throws IOException {
         return runUnderGroupLock(name, create, (group, pid) -> {
             group.members.add(container);
-            group.shim = ProcessStatus.of(pid).map(ProcessStatus::parent).orElse(group.shim);
+            group.shimPid = ProcessStatus.of(pid).map(ProcessStatus::parent).orElse(group.shimPid);
         });
     }
 
@@ -101,16 +101,16 @@ public final class ShimGroups {
         });
     }
 
-    private <T> T runUnderGroupLock(String name, Call<T> call, BiConsumer<Group, T> then) throws IOException {
+    private <T> T runUnderGroupLock(String name, Call<T> call, BiConsumer<Group, T> onSuccess) throws IOException {
         Optional<Group> found = find(name);
         if (found.isEmpty()) {
             return call.run();
         }
         Group group = found.get();
         try (var _ = HeldLock.lock(group.lock)) {
-            group.call = Deadline.after(CALL_LIMIT);
+            group.callDeadline = Deadline.after(HUNG_CALL_THRESHOLD);
             T result = call.run();
-            then.accept(group, result);
+            onSuccess.accept(group, result);
             return result;
         }
     }

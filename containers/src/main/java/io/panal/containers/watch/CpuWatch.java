@@ -37,23 +37,23 @@ public final class CpuWatch {
     private static final int LAST_PORT = 65_000;
 
     private final Containers containers;
-    private final String parent;
-    private final int processors = Runtime.getRuntime().availableProcessors();
+    private final String parentCgroup;
+    private final int cpuCount = Runtime.getRuntime().availableProcessors();
     private final CgroupMeter meter = new CgroupMeter();
     private final PressureMeter pressure = new PressureMeter();
-    private Optional<Sample> last = Optional.empty();
-    private Set<String> suspected = Set.of();
+    private Optional<Sample> lastSample = Optional.empty();
+    private Set<String> previousConditionKeys = Set.of();
     private List<Condition> conditions = List.of();
     private volatile Optional<Condition> causeOfDelays = Optional.empty();
 
     private record Counters(long usedNanos, OptionalLong waitedNanos, long limitedNanos) {
-        /// @param guess the waiting, if it was not counted
-        Share ratesSince(Counters before, double nanos, double guess) {
-            double cores = (usedNanos - before.usedNanos) / nanos;
+        /// @param defaultWaiting the waiting, if it was not counted
+        Share ratesSince(Counters before, double elapsedNanos, double defaultWaiting) {
+            double cores = (usedNanos - before.usedNanos) / elapsedNanos;
             double waiting = waitedNanos.isPresent() && before.waitedNanos.isPresent()
-                    ? (waitedNanos.getAsLong() - before.waitedNanos.getAsLong()) / nanos
-                    : guess;
-            return new Share(cores, Math.max(0, waiting), (limitedNanos - before.limitedNanos) / nanos);
+                    ? (waitedNanos.getAsLong() - before.waitedNanos.getAsLong()) / elapsedNanos
+                    : defaultWaiting;
+            return new Share(cores, Math.max(0, waiting), (limitedNanos - before.limitedNanos) / elapsedNanos);
         }
     }
 
@@ -65,10 +65,10 @@ public final class CpuWatch {
             Counters allContainers,
             Map<String, Counters> groups) {}
 
-    /// @param parent the containers' common control group
-    public CpuWatch(Containers containers, String parent) {
+    /// @param parentCgroup the containers' common control group
+    public CpuWatch(Containers containers, String parentCgroup) {
         this.containers = containers;
-        this.parent = parent;
+        this.parentCgroup = parentCgroup;
     }
 
     /// See [CpuUsage#causeOfDelays]. Any thread may ask.
@@ -77,17 +77,17 @@ public final class CpuWatch {
     }
 
     public List<Condition> check() throws IOException {
-        if (last.isPresent() && !last.get().age().hasReached(WINDOW)) {
+        if (lastSample.isPresent() && !lastSample.get().age().hasReached(WINDOW)) {
             return conditions;
         }
-        var now = new Sample(Stopwatch.start(), pressure.readCpuState(), read(""), read(parent), new HashMap<>());
-        Optional<CpuUsage> use = last.isEmpty() ? Optional.empty() : measureUsage(last.get(), now);
-        last = Optional.of(now);
+        var now = new Sample(Stopwatch.start(), pressure.readCpuState(), read(""), read(parentCgroup), new HashMap<>());
+        Optional<CpuUsage> use = lastSample.isEmpty() ? Optional.empty() : measureUsage(lastSample.get(), now);
+        lastSample = Optional.of(now);
         List<Condition> found = use.map(CpuUsage::conditions).orElse(List.of());
         conditions = found.stream()
-                .filter(condition -> suspected.contains(condition.key()))
+                .filter(condition -> previousConditionKeys.contains(condition.key()))
                 .toList();
-        suspected = found.stream().map(Condition::key).collect(Collectors.toSet());
+        previousConditionKeys = found.stream().map(Condition::key).collect(Collectors.toSet());
         causeOfDelays = use.flatMap(CpuUsage::causeOfDelays).map(cause -> cause.withSince(Instant.now()));
         return conditions;
     }
@@ -98,7 +98,7 @@ public final class CpuWatch {
     private Optional<CpuUsage> measureUsage(Sample before, Sample now) throws IOException {
         double nanos =
                 (double) before.age().elapsed().minus(now.age().elapsed()).toNanos();
-        boolean isCrowded = now.cpus().runnable() > processors + 1;
+        boolean isCrowded = now.cpus().runnable() > cpuCount + 1;
         Share host = now.host().ratesSince(before.host(), nanos, isCrowded ? 1 : 0);
         Share all = now.allContainers().ratesSince(before.allContainers(), nanos, 1);
         if (all.cores() < IDLE_CORES && host.waiting() < 0.1 && !host.isThrottled()) {
@@ -113,7 +113,7 @@ public final class CpuWatch {
                         && all.cores() >= IDLE_CORES
                         && (isCrowded || host.limited() > 0)) {
                     OptionalLong queued = pressure.queuedNanos(group).stream()
-                            .map(sum -> sum / processors)
+                            .map(totalNanos -> totalNanos / cpuCount)
                             .findAny();
                     counters = new Counters(counters.usedNanos(), queued, counters.limitedNanos());
                 }
@@ -137,7 +137,7 @@ public final class CpuWatch {
             return new Counters(
                     meter.cpuNanos(group),
                     pressure.waitedNanos(group, PressureMeter.Resource.CPU),
-                    group.equals(parent) ? 0 : pressure.throttledNanos(group));
+                    group.equals(parentCgroup) ? 0 : pressure.throttledNanos(group));
         } catch (IOException noSuchGroup) {
             return new Counters(0, OptionalLong.empty(), 0);
         }

@@ -22,7 +22,7 @@ final class DiskProbe {
     private static final Executor THREADS = Executors.newCachedThreadPool(
             Thread.ofPlatform().name("disk-probe").daemon().factory());
 
-    private static final String ABSENT = ".panal-probe-of-a-file-that-does-not-exist";
+    private static final String NONEXISTENT_FILE = ".panal-probe-of-a-file-that-does-not-exist";
 
     /// What a probe does, in this order.
     enum Step {
@@ -33,10 +33,10 @@ final class DiskProbe {
         /// Writes a byte through to the disk.
         WRITE(20);
 
-        private final Duration limit;
+        private final Duration timeout;
 
         Step(int seconds) {
-            limit = Duration.ofSeconds(seconds);
+            timeout = Duration.ofSeconds(seconds);
         }
     }
 
@@ -82,7 +82,7 @@ final class DiskProbe {
 
     /// The step that takes too long. Any thread may ask.
     Optional<Pending> overdueStep() {
-        return pending.filter(open -> open.age().hasReached(open.step().limit));
+        return pending.filter(open -> open.age().hasReached(open.step().timeout));
     }
 
     private Optional<Result> runSteps(Step last) {
@@ -94,7 +94,7 @@ final class DiskProbe {
             }
             Object device = Files.getAttribute(path, "unix:dev");
             begin(Step.ENTER);
-            boolean _ = path.resolve(ABSENT).toFile().delete();
+            boolean _ = path.resolve(NONEXISTENT_FILE).toFile().delete();
             boolean wasWritable =
                     !space.isReadOnly() || result.filter(Result::wasWritable).isPresent();
             Optional<String> error = last == Step.WRITE ? write() : Optional.empty();

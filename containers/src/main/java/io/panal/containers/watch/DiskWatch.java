@@ -31,56 +31,56 @@ public final class DiskWatch {
     /// A container needs some dozens.
     private static final long FREE_INODES_MIN = 100;
     /// With less than one part in so many, the next image may fill a disk.
-    private static final int PARTS = 20;
+    private static final int FREE_SPACE_DIVISOR = 20;
     private static final Duration RESULT_TIMEOUT = Duration.ofMillis(500);
 
     /// A database ends when its disk fails, so a path is still tried while its task is replaced.
     private static final Duration RETENTION = Duration.ofSeconds(40);
 
     private final Containers containers;
-    private final Path data;
-    private final Path run;
-    private final DiskProbe ofData;
+    private final Path dataRoot;
+    private final Path execRoot;
+    private final DiskProbe dataRootProbe;
     private final Map<Path, WatchedMount> mounts = new TreeMap<>();
 
     private record WatchedMount(DiskProbe probe, Step lastStep, Deadline expiry) {}
 
-    /// @param run the exec root, whose files are not tried
-    public DiskWatch(Containers containers, Path data, Path run) {
+    /// @param execRoot the exec root, whose files are not tried
+    public DiskWatch(Containers containers, Path dataRoot, Path execRoot) {
         this.containers = containers;
-        this.data = data;
-        this.run = run;
-        ofData = new DiskProbe(data);
+        this.dataRoot = dataRoot;
+        this.execRoot = execRoot;
+        dataRootProbe = new DiskProbe(dataRoot);
     }
 
     /// Whether the write of the last look still waits. Any thread may ask, because other checks then wait too.
     public Optional<Condition> findStall() {
-        return ofData.overdueStep()
+        return dataRootProbe.overdueStep()
                 .map(open -> (open.step() == Step.ENTER
-                                ? Condition.critical(Kind.DISK, frozenMessage(data), Remedy.THAW_DISK.text(data))
+                                ? Condition.critical(Kind.DISK, frozenMessage(dataRoot), Remedy.THAW_DISK.text(dataRoot))
                                 : Condition.critical(
                                         Kind.DISK,
-                                        "the disk of %s does not respond, so every write waits".formatted(data),
+                                        "the disk of %s does not respond, so every write waits".formatted(dataRoot),
                                         Remedy.CHECK_DISK.text()))
                         .withSubject(Condition.STALL)
                         .withSince(open.since()));
     }
 
     public List<Condition> checkDataRoot() {
-        ofData.start(Step.WRITE);
-        Optional<Result> result = ofData.awaitResult(Deadline.after(RESULT_TIMEOUT));
+        dataRootProbe.start(Step.WRITE);
+        Optional<Result> result = dataRootProbe.awaitResult(Deadline.after(RESULT_TIMEOUT));
         if (result.isEmpty()) {
             return List.of();
         }
         List<Condition> found = result.get().space().bytes() == 0
                 ? List.of()
-                : spaceConditions(data, result.get().space());
+                : spaceConditions(dataRoot, result.get().space());
         return result.get().error().isEmpty() || found.stream().anyMatch(Condition::hindersTasks)
                 ? found
                 : List.of(Condition.critical(
                                 Kind.DISK,
                                 "the disk of %s takes no writes: %s"
-                                        .formatted(data, result.get().error().orElseThrow()),
+                                        .formatted(dataRoot, result.get().error().orElseThrow()),
                                 Remedy.REPAIR_DISK.text())
                         .withSubject(result.get().hasFailed() ? Condition.UNWRITABLE : ""));
     }
@@ -89,7 +89,7 @@ public final class DiskWatch {
     public List<Condition> checkMounts() throws IOException {
         Deadline now = Deadline.after(Duration.ZERO);
         Set<Object> devices = new HashSet<>();
-        ofData.awaitResult(now).ifPresent(result -> devices.add(result.device()));
+        dataRootProbe.awaitResult(now).ifPresent(result -> devices.add(result.device()));
         Set<Path> foreign = refreshWatchedMounts();
         mounts.forEach((path, mount) -> {
             if (foreign.contains(path)
@@ -125,7 +125,7 @@ public final class DiskWatch {
         for (Container container : containers.list()) {
             for (MountPlan mount :
                     container.state().isRunning() ? container.plan().mounts() : List.<MountPlan>of()) {
-                Optional<Path> elsewhere = VolumeMounts.possiblyRemotePath(mount).filter(path -> !path.startsWith(run));
+                Optional<Path> elsewhere = VolumeMounts.possiblyRemotePath(mount).filter(path -> !path.startsWith(execRoot));
                 elsewhere.ifPresent(foreign::add);
                 if (mount instanceof MountPlan.Volume volume && !volume.readOnly()) {
                     used.put(elsewhere.orElse(Path.of(volume.source())), Step.ENTER);
@@ -171,14 +171,14 @@ public final class DiskWatch {
                             ? Condition.warning(Kind.VOLUMES, disk + "has become read-only", Remedy.REPAIR_DISK.text())
                             : Condition.note(Kind.VOLUMES, disk + "is read-only", Remedy.REPAIR_DISK.text()));
         }
-        if (space.freeBytes() < space.bytes() / PARTS) {
+        if (space.freeBytes() < space.bytes() / FREE_SPACE_DIVISOR) {
             return Optional.of(Condition.warning(
                     Kind.VOLUMES,
                     disk + "is %d %% full".formatted(100 - 100 * space.freeBytes() / space.bytes()),
                     Remedy.FREE_SPACE.text(path)));
         }
         // CephFS has no fixed number of inodes, and shows -1 as free.
-        return space.freeInodes() >= 0 && space.freeInodes() < Math.min(FREE_INODES_MIN, space.inodes() / PARTS)
+        return space.freeInodes() >= 0 && space.freeInodes() < Math.min(FREE_INODES_MIN, space.inodes() / FREE_SPACE_DIVISOR)
                 ? Optional.of(
                         Condition.warning(Kind.VOLUMES, disk + "has run out of inodes", Remedy.FREE_INODES.text(path)))
                 : Optional.empty();
@@ -186,7 +186,7 @@ public final class DiskWatch {
 
     /// The cure deletes nothing that cannot be made again; `docker system prune` would remove stopped containers.
     private static List<Condition> spaceConditions(Path data, DiskSpace space) {
-        String cure = Remedy.FREE_SPACE.text(data);
+        String spaceRemedy = Remedy.FREE_SPACE.text(data);
         List<Condition> found = new ArrayList<>();
         if (space.isReadOnly()) {
             found.add(Condition.critical(
@@ -194,20 +194,20 @@ public final class DiskWatch {
                     .withSubject(Condition.UNWRITABLE));
         } else if (space.freeBytes() < FREE_BYTES_MIN) {
             found.add(Condition.critical(
-                    Kind.DISK, "the disk of %s is full: %d MiB free".formatted(data, space.freeBytes() >> 20), cure));
-        } else if (space.freeBytes() < space.bytes() / PARTS) {
+                    Kind.DISK, "the disk of %s is full: %d MiB free".formatted(data, space.freeBytes() >> 20), spaceRemedy));
+        } else if (space.freeBytes() < space.bytes() / FREE_SPACE_DIVISOR) {
             found.add(Condition.warning(
                     Kind.DISK,
                     "the disk of %s is %d %% full".formatted(data, 100 - 100 * space.freeBytes() / space.bytes()),
-                    cure));
+                    spaceRemedy));
         }
-        if (space.freeInodes() < space.inodes() / PARTS) {
+        if (space.freeInodes() < space.inodes() / FREE_SPACE_DIVISOR) {
             String cause = "the disk of %s has %d of %d inodes left: without them no file can be created"
                     .formatted(data, space.freeInodes(), space.inodes());
-            String few = Remedy.FREE_INODES.text(data);
+            String inodeRemedy = Remedy.FREE_INODES.text(data);
             found.add((space.freeInodes() < FREE_INODES_MIN
-                            ? Condition.critical(Kind.DISK, cause, few)
-                            : Condition.warning(Kind.DISK, cause, few))
+                            ? Condition.critical(Kind.DISK, cause, inodeRemedy)
+                            : Condition.warning(Kind.DISK, cause, inodeRemedy))
                     .withSubject("inodes"));
         }
         return found;

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ContainerLifeInvariantsTest {
     private static final int SEEDS = Integer.getInteger("panal.life.seeds", 20_000);
     private static final Duration GRACE = Duration.ofSeconds(10);
-    private static final LifePolicy REMOVED = new LifePolicy(new RestartPolicy("", 0), true);
+    private static final LifePolicy AUTO_REMOVE = new LifePolicy(new RestartPolicy("", 0), true);
 
     private static LifePolicy policy(String text) {
         String[] parts = (text + ":0").split(":");
@@ -55,11 +55,11 @@ class ContainerLifeInvariantsTest {
 
     private static SimulatedContainerHost runRandomScenario(RandomGenerator random) {
         boolean isAutoRemoved = random.nextInt(6) == 0;
-        var host = new SimulatedContainerHost(isAutoRemoved ? REMOVED : randomPolicy(random));
+        var host = new SimulatedContainerHost(isAutoRemoved ? AUTO_REMOVE : randomPolicy(random));
         int faults = random.nextInt(3) * 10;
         int deaths = random.nextInt(2) * 2;
-        host.fails = () -> random.nextInt(100) < faults;
-        host.dies = () -> random.nextInt(100) < deaths;
+        host.actionFails = () -> random.nextInt(100) < faults;
+        host.daemonCrashes = () -> random.nextInt(100) < deaths;
         for (int step = 0; step < 80 && (host.exists || host.isDaemonAlive); step++) {
             if (host.isDaemonAlive) {
                 runRandomStep(host, random);
@@ -86,12 +86,12 @@ class ContainerLifeInvariantsTest {
 
     /// A report comes out of order, and perhaps again later; or it is lost.
     private static void misdeliver(SimulatedContainerHost host, RandomGenerator random) {
-        if (!host.reports.isEmpty()) {
-            int which = random.nextInt(host.reports.size());
+        if (!host.exitReports.isEmpty()) {
+            int which = random.nextInt(host.exitReports.size());
             switch (random.nextInt(3)) {
-                case 0 -> host.deliver(host.reports.remove(which));
-                case 1 -> host.deliver(host.reports.get(which));
-                default -> host.reports.remove(which);
+                case 0 -> host.deliver(host.exitReports.remove(which));
+                case 1 -> host.deliver(host.exitReports.get(which));
+                default -> host.exitReports.remove(which);
             }
         }
     }
@@ -110,11 +110,11 @@ class ContainerLifeInvariantsTest {
             }
             case 3 -> host.submit(new LifeRequest.Remove(random.nextBoolean(), random.nextBoolean()));
             case 4 ->
-                host.open.entrySet().stream()
+                host.pendingRequests.entrySet().stream()
                         .filter(request -> request.getValue() instanceof LifeRequest.Wait)
                         .findFirst()
                         .ifPresent(wait -> host.withdraw(wait.getKey()));
-            default -> host.update(host.policy.autoRemoved() ? REMOVED : randomPolicy(random));
+            default -> host.update(host.policy.autoRemoved() ? AUTO_REMOVE : randomPolicy(random));
         }
     }
 
@@ -211,7 +211,7 @@ class ContainerLifeInvariantsTest {
         var host = startContainer(policy("always"));
         crash(host, 1);
 
-        host.fails = () -> true;
+        host.actionFails = () -> true;
         host.advanceTime(Duration.ofMillis(100));
         assertThat(host.stored.restarts()).isEqualTo(new RestartCount(2, true));
         assertThat(host.isConnected).isFalse();
@@ -225,7 +225,7 @@ class ContainerLifeInvariantsTest {
         var host = startContainer(policy("unless-stopped"));
         crash(host, 1);
 
-        host.dies = () -> host.starts == 2;
+        host.daemonCrashes = () -> host.starts == 2;
         host.advanceTime(GRACE);
         assertThat(host.isRunning()).isFalse();
         host.settle();
@@ -268,7 +268,7 @@ class ContainerLifeInvariantsTest {
     }
 
     private static List<Integer> signals(SimulatedContainerHost host) {
-        return host.told.stream()
+        return host.publishedEvents.stream()
                 .filter(ContainerEvent.Signalled.class::isInstance)
                 .map(event -> ((ContainerEvent.Signalled) event).signal())
                 .toList();
@@ -291,7 +291,7 @@ class ContainerLifeInvariantsTest {
 
     @Test
     void autoRemovalDeletesTheVolumesAndReportsTheExitCode() {
-        var host = startContainer(REMOVED);
+        var host = startContainer(AUTO_REMOVE);
         long wait = host.submit(new LifeRequest.Wait(WaitCondition.REMOVED));
 
         crash(host, 7);

@@ -237,8 +237,8 @@ class ContainersTest {
         Host.await(
                 "the want of memory is told",
                 () -> host.events.stream()
-                        .anyMatch(event -> event instanceof ContainerEvent.OutOfMemory told
-                                && told.id().equals(id)));
+                        .anyMatch(event -> event instanceof ContainerEvent.OutOfMemory oomEvent
+                                && oomEvent.id().equals(id)));
     }
 
     @Test

@@ -8,12 +8,12 @@ import java.nio.file.Path;
 final class EmptyCgroups {
     private EmptyCgroups() {}
 
-    static void remove(String group) throws IOException {
+    static void remove(String cgroup) throws IOException {
         var root = Path.of("/sys/fs/cgroup");
-        Files.deleteIfExists(root.resolve(group));
+        Files.deleteIfExists(root.resolve(cgroup));
         try (var controllers = Files.list(root)) {
             for (var controller : controllers.toList()) {
-                Files.deleteIfExists(controller.resolve(group));
+                Files.deleteIfExists(controller.resolve(cgroup));
             }
         }
     }

@@ -15,7 +15,7 @@ class EventQueueTest {
         var listener = new Semaphore(0);
         var sent = new AtomicInteger();
         List<Integer> heard = new CopyOnWriteArrayList<>();
-        List<Integer> all = IntStream.range(0, 3 * EventQueue.LIMIT).boxed().toList();
+        List<Integer> all = IntStream.range(0, 3 * EventQueue.CAPACITY).boxed().toList();
         try (var queue = new EventQueue()) {
             Thread sender = Thread.ofPlatform()
                     .start(() -> all.forEach(number -> {
@@ -28,7 +28,7 @@ class EventQueueTest {
 
             Host.await(
                     "the sender waits",
-                    () -> sent.get() == EventQueue.LIMIT && sender.getState() == Thread.State.WAITING);
+                    () -> sent.get() == EventQueue.CAPACITY && sender.getState() == Thread.State.WAITING);
             listener.release(all.size());
 
             Host.await("all are heard", () -> heard.size() == all.size());

@@ -21,7 +21,7 @@ class PauseGuardTest {
             throws IOException {
         Path state = Files.writeString(group.resolve(file), frozen);
 
-        try (var guard = new PauseGuard(List.of(group), PauseGuard.SILENCE_TIMEOUT)) {
+        try (var guard = new PauseGuard(List.of(group), PauseGuard.HEARTBEAT_TIMEOUT)) {
             assertThat(guard.dismiss()).isTrue();
             assertThat(state).hasContent(frozen);
         }

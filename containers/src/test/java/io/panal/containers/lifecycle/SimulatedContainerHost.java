@@ -28,16 +28,16 @@ final class SimulatedContainerHost {
     }
 
     /// Whether the next action fails.
-    BooleanSupplier fails = () -> false;
+    BooleanSupplier actionFails = () -> false;
     /// Whether the daemon dies before the next effect.
-    BooleanSupplier dies = () -> false;
+    BooleanSupplier daemonCrashes = () -> false;
 
     private final List<Object> history = new ArrayList<>();
-    final List<ContainerEvent> told = new ArrayList<>();
-    final Map<Long, LifeRequest> open = new HashMap<>();
+    final List<ContainerEvent> publishedEvents = new ArrayList<>();
+    final Map<Long, LifeRequest> pendingRequests = new HashMap<>();
     final Map<Long, Outcome> responses = new HashMap<>();
     /// Reports of ends that containerd has not delivered yet.
-    final List<LifeEvent.ProcessEnded> reports = new ArrayList<>();
+    final List<LifeEvent.ProcessEnded> exitReports = new ArrayList<>();
 
     LifePolicy policy;
     LifeRecord stored = LifeRecord.NEW;
@@ -56,10 +56,10 @@ final class SimulatedContainerHost {
     private boolean isKilled;
     /// A process whose start was reported as failed.
     private boolean isStray;
-    private boolean isToldRunning;
-    private long tickets;
+    private boolean isReportedRunning;
+    private long lastTicket;
     /// The latest request that has stopped the container and has been answered; 0 after a start.
-    private long stoppedBy;
+    private long lastStopTicket;
 
     SimulatedContainerHost(LifePolicy policy) {
         this.policy = policy;
@@ -76,13 +76,13 @@ final class SimulatedContainerHost {
 
     /// @return the request's ticket
     long submit(LifeRequest request) {
-        open.put(++tickets, request);
-        deliver(new LifeEvent.RequestReceived(tickets, request, now));
-        return tickets;
+        pendingRequests.put(++lastTicket, request);
+        deliver(new LifeEvent.RequestReceived(lastTicket, request, now));
+        return lastTicket;
     }
 
     void withdraw(long ticket) {
-        open.remove(ticket);
+        pendingRequests.remove(ticket);
         deliver(new LifeEvent.Withdrawn(ticket));
     }
 
@@ -92,12 +92,12 @@ final class SimulatedContainerHost {
     }
 
     /// The process ends, unless it is frozen. The daemon does not know yet.
-    void exit(int with) {
+    void exit(int exitCode) {
         if (isRunning() && !isFrozen) {
             history.add("the process ends");
             task = TaskStatus.STOPPED;
-            code = isKilled ? 137 : with;
-            reports.add(new LifeEvent.ProcessEnded(pid, new LifeEvent.ProcessExit(code, now, false)));
+            code = isKilled ? 137 : exitCode;
+            exitReports.add(new LifeEvent.ProcessEnded(pid, new LifeEvent.ProcessExit(code, now, false)));
         }
     }
 
@@ -108,8 +108,8 @@ final class SimulatedContainerHost {
     }
 
     void deliverReports() {
-        while (!reports.isEmpty()) {
-            deliver(reports.removeFirst());
+        while (!exitReports.isEmpty()) {
+            deliver(exitReports.removeFirst());
         }
     }
 
@@ -133,17 +133,17 @@ final class SimulatedContainerHost {
     /// Does what `Containers` and the engine do at their start.
     void restartDaemon() {
         history.add("new daemon");
-        open.clear();
-        reports.clear();
+        pendingRequests.clear();
+        exitReports.clear();
         isDaemonAlive = true;
         stored = stored.withoutPendingRestart();
-        isToldRunning = stored.state().isRunning();
+        isReportedRunning = stored.state().isRunning();
         life = new ContainerLife("c", stored);
         if (task != TaskStatus.NONE || stored.state().isRunning()) {
             submit(new LifeRequest.Check());
         }
         if (policy.isAlways() && !stored.state().isRunning()) {
-            stoppedBy = 0;
+            lastStopTicket = 0;
         }
         deliver(new LifeEvent.Supervised(policy));
     }
@@ -156,7 +156,7 @@ final class SimulatedContainerHost {
             event = Optional.empty();
             for (LifeEffect effect : effects) {
                 assertInvariant(event.isEmpty(), "an action is the last effect");
-                isDaemonAlive &= !dies.getAsBoolean();
+                isDaemonAlive &= !daemonCrashes.getAsBoolean();
                 if (isDaemonAlive) {
                     history.add(effect);
                     event = perform(effect);
@@ -170,7 +170,7 @@ final class SimulatedContainerHost {
             case LifeEffect.Action action -> {
                 assertInvariant(
                         exists || action instanceof LifeEffect.DeleteVolumes, "nothing happens to a removed container");
-                return Optional.of(fails.getAsBoolean() ? fail(action) : execute(action));
+                return Optional.of(actionFails.getAsBoolean() ? fail(action) : execute(action));
             }
             case LifeEffect.Store(LifeRecord record) -> {
                 assertInvariant(exists, "nothing is stored for a removed container");
@@ -194,7 +194,7 @@ final class SimulatedContainerHost {
         if (action instanceof LifeEffect.StartTask(LifeRecord record)) {
             // containerd may have started the process, and ended before it could answer or delete the task.
             execute(action);
-            isStray = fails.getAsBoolean();
+            isStray = actionFails.getAsBoolean();
             task = isStray ? TaskStatus.RUNNING : TaskStatus.NONE;
             stored = record;
         }
@@ -250,26 +250,26 @@ final class SimulatedContainerHost {
     }
 
     private void start(LifeRecord record) {
-        boolean isAsked = open.entrySet().stream()
-                .anyMatch(request -> request.getKey() > stoppedBy
+        boolean isAsked = pendingRequests.entrySet().stream()
+                .anyMatch(request -> request.getKey() > lastStopTicket
                         && (request.getValue() instanceof LifeRequest.Start
                                 || request.getValue() instanceof LifeRequest.Restart));
         assertInvariant(
-                isAsked || stoppedBy == 0,
+                isAsked || lastStopTicket == 0,
                 "after stop or kill has returned, only a later request starts the container");
         assertInvariant(isAsked || starts > 0, "no policy starts a container that nobody has started");
         stored = record;
         starts++;
-        isDaemonAlive &= !dies.getAsBoolean();
+        isDaemonAlive &= !daemonCrashes.getAsBoolean();
         task = isDaemonAlive ? TaskStatus.RUNNING : TaskStatus.CREATED;
-        stoppedBy = 0;
+        lastStopTicket = 0;
     }
 
     private LifeEvent.Result inspect() {
         return switch (task) {
-            case NONE -> new LifeEvent.FoundEnded(new LifeEvent.ProcessExit(code = Lifecycle.UNSEEN, now, false));
+            case NONE -> new LifeEvent.FoundEnded(new LifeEvent.ProcessExit(code = Lifecycle.UNKNOWN_EXIT_CODE, now, false));
             case CREATED -> {
-                isToldRunning = false;
+                isReportedRunning = false;
                 yield new LifeEvent.FoundUnstarted(now);
             }
             case RUNNING -> new LifeEvent.FoundRunning(pid, isFrozen, now);
@@ -278,10 +278,10 @@ final class SimulatedContainerHost {
     }
 
     private void publish(ContainerEvent event) {
-        told.add(event);
+        publishedEvents.add(event);
         if (event instanceof ContainerEvent.Started || event instanceof ContainerEvent.Exited) {
-            assertInvariant(isToldRunning == event instanceof ContainerEvent.Exited, "start and die alternate");
-            isToldRunning = !isToldRunning;
+            assertInvariant(isReportedRunning == event instanceof ContainerEvent.Exited, "start and die alternate");
+            isReportedRunning = !isReportedRunning;
         }
         if (event instanceof ContainerEvent.Exited exited) {
             assertInvariant(!isRunning() && exited.code() == code, "die tells the real exit code of a process that has ended");
@@ -289,7 +289,7 @@ final class SimulatedContainerHost {
     }
 
     private void respond(long ticket, Outcome outcome) {
-        LifeRequest request = open.remove(ticket);
+        LifeRequest request = pendingRequests.remove(ticket);
         assertInvariant(request != null, "a request has one answer, and a withdrawn one has none");
         responses.put(ticket, outcome);
         if (outcome instanceof LifeEffect.Refused) {
@@ -319,17 +319,17 @@ final class SimulatedContainerHost {
 
     private void recordStop(long ticket, boolean isDown) {
         assertInvariant(isDown, "the process has ended when stop returns");
-        stoppedBy = Math.max(stoppedBy, ticket);
+        lastStopTicket = Math.max(lastStopTicket, ticket);
     }
 
     private boolean hasPendingRequest(Class<? extends LifeRequest> kind) {
-        return open.values().stream().anyMatch(kind::isInstance);
+        return pendingRequests.values().stream().anyMatch(kind::isInstance);
     }
 
     /// Ends the faults, lets everything happen that is due, and checks the invariants of a container at rest.
     void settle() {
-        fails = () -> false;
-        dies = () -> false;
+        actionFails = () -> false;
+        daemonCrashes = () -> false;
         if (!isDaemonAlive && !exists) {
             return;
         }
@@ -347,7 +347,7 @@ final class SimulatedContainerHost {
         assertInvariant(!exists || !stored.restarts().pending(), "a pending restart takes place");
         assertInvariant(!isRunning() || isConnected, "a running container has its network");
         assertInvariant(wakeAt().isEmpty(), "a container at rest needs no thread");
-        for (LifeRequest request : open.values()) {
+        for (LifeRequest request : pendingRequests.values()) {
             assertInvariant(mayStayPending(request), "each request gets an answer: " + request);
         }
     }

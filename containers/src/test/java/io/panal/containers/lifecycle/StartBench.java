@@ -21,37 +21,37 @@ final class StartBench {
 
     public static void main(String[] arguments) throws Exception {
         int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 50;
-        int width = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 8;
+        int concurrency = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 8;
         try (var host = new Host()) {
             for (int round = 1; round <= 3; round++) {
-                measurePanal(host, round, count, width);
-                measureCtr(host, round, count, width);
+                measurePanal(host, round, count, concurrency);
+                measureCtr(host, round, count, concurrency);
             }
         }
         System.exit(0);
     }
 
-    private static void measurePanal(Host host, int round, int count, int width) throws Exception {
+    private static void measurePanal(Host host, int round, int count, int concurrency) throws Exception {
         var plans = new ArrayList<ContainerPlan>();
         for (int i = 0; i < count; i++) {
             plans.add(Host.plan("sleep", "1000"));
         }
-        measure("panal round %d".formatted(round), count, width, i -> host.run(plans.get(i)));
+        measure("panal round %d".formatted(round), count, concurrency, i -> host.run(plans.get(i)));
         measure(
                 "panal remove %d".formatted(round),
                 count,
-                width,
+                concurrency,
                 i -> host.containers.remove(plans.get(i).id(), true));
     }
 
-    private static void measureCtr(Host host, int round, int count, int width) throws Exception {
+    private static void measureCtr(Host host, int round, int count, int concurrency) throws Exception {
         var base = List.of("ctr", "-a", host.process.socket().toString(), "-n", "panal");
         measure(
                 "ctr run round %d".formatted(round),
                 count,
-                width,
+                concurrency,
                 i -> runCommand(base, "run", "-d", "--null-io", BusyboxImage.NAME, "ctr" + i, "sleep", "1000"));
-        measure("ctr remove %d".formatted(round), count, width, i -> {
+        measure("ctr remove %d".formatted(round), count, concurrency, i -> {
             runCommand(base, "task", "rm", "-f", "ctr" + i);
             runCommand(base, "container", "rm", "ctr" + i);
         });
@@ -71,9 +71,9 @@ final class StartBench {
         void run(int number) throws IOException, InterruptedException;
     }
 
-    private static void measure(String what, int count, int width, IndexedOperation work)
+    private static void measure(String what, int count, int concurrency, IndexedOperation work)
             throws InterruptedException, ExecutionException {
-        var free = new Semaphore(width);
+        var free = new Semaphore(concurrency);
         var results = new ArrayList<Future<Long>>();
         long start = System.nanoTime();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -92,18 +92,18 @@ final class StartBench {
             }
         }
         var all = Duration.ofNanos(System.nanoTime() - start);
-        var each = new ArrayList<Long>();
+        var latencies = new ArrayList<Long>();
         for (var result : results) {
-            each.add(result.get());
+            latencies.add(result.get());
         }
-        each.sort(null);
+        latencies.sort(null);
         System.out.printf(
                 "%-18s %3d containers, %d at a time: %5d ms together, each p50 %4d ms, p99 %4d ms%n",
                 what,
                 count,
-                width,
+                concurrency,
                 all.toMillis(),
-                each.get(count / 2) / 1_000_000,
-                each.get(count * 99 / 100) / 1_000_000);
+                latencies.get(count / 2) / 1_000_000,
+                latencies.get(count * 99 / 100) / 1_000_000);
     }
 }

@@ -16,12 +16,12 @@ class StreamPumpTest {
     @TempDir
     Path directory;
 
-    private final ByteArrayOutputStream taken = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream received = new ByteArrayOutputStream();
 
     private final StreamPump.Sink sink = new StreamPump.Sink() {
         @Override
         public boolean onBytes(byte[] bytes, int length) {
-            taken.write(bytes, 0, length);
+            received.write(bytes, 0, length);
             return true;
         }
 
@@ -57,7 +57,7 @@ class StreamPumpTest {
             }
 
             assertThat(source.endLatch().await(30, TimeUnit.SECONDS)).isTrue();
-            assertThat(taken.toString(StandardCharsets.UTF_8)).isEqualTo("late");
+            assertThat(received.toString(StandardCharsets.UTF_8)).isEqualTo("late");
         }
     }
 }

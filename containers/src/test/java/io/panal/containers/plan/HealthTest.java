@@ -24,7 +24,7 @@ class HealthTest {
 
     /// Applies one probe per second, given by their exit codes.
     private static Health healthAfterProbes(String codes, HealthPlan plan, int startPeriod) {
-        Health health = Health.FRESH;
+        Health health = Health.INITIAL;
         Instant at = START;
         for (String code : codes.split(" ")) {
             at = at.plusSeconds(1);

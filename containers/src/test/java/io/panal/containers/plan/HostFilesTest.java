@@ -6,16 +6,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HostFilesTest {
-    private static final List<String> HOST = List.of(
+    private static final List<String> HOST_RESOLV_CONF = List.of(
             "# by hand", "nameserver 192.0.2.1", "nameserver 192.0.2.2", "search office.example", "options rotate");
 
     private static String resolvConf(List<String> servers, List<String> searches, List<String> options) {
-        return HostFiles.renderResolvConf(NamesPlan.of("bee").withDns(servers, searches, options), HOST);
+        return HostFiles.renderResolvConf(NamesPlan.of("bee").withDns(servers, searches, options), HOST_RESOLV_CONF);
     }
 
     @Test
     void unsetDnsOptionsAreInheritedFromTheHost() {
-        assertThat(resolvConf(List.of(), List.of(), List.of()).lines()).containsExactlyElementsOf(HOST);
+        assertThat(resolvConf(List.of(), List.of(), List.of()).lines()).containsExactlyElementsOf(HOST_RESOLV_CONF);
         assertThat(resolvConf(List.of(), List.of("hive.example"), List.of("ndots:3")))
                 .isEqualTo("""
                 # by hand

@@ -46,30 +46,30 @@ class AppArmorTest {
     void aContainerHasTheProfileUnlessItIsPrivilegedOrItsUserChoseAnother() {
         var with = new HostFeatures(true, true, -1, true);
         var without = new HostFeatures(true, true, -1, false);
-        var usual = HostPlan.standard("ab".repeat(32));
+        var defaultPlan = HostPlan.standard("ab".repeat(32));
         var privileged =
-                usual.withSecurity(new SecurityPlan(true, false, false, true, List.of(), List.of(), List.of(), Map.of()));
+                defaultPlan.withSecurity(new SecurityPlan(true, false, false, true, List.of(), List.of(), List.of(), Map.of()));
 
-        assertThat(RuntimeSpecification.appArmorProfile(usual, with)).contains(AppArmor.PROFILE);
-        assertThat(RuntimeSpecification.appArmorProfile(usual, without)).isEmpty();
+        assertThat(RuntimeSpecification.appArmorProfile(defaultPlan, with)).contains(AppArmor.PROFILE);
+        assertThat(RuntimeSpecification.appArmorProfile(defaultPlan, without)).isEmpty();
         assertThat(RuntimeSpecification.appArmorProfile(privileged, with)).isEmpty();
-        assertThat(RuntimeSpecification.appArmorProfile(usual.withIsolation(isolationWithProfile("web")), with))
+        assertThat(RuntimeSpecification.appArmorProfile(defaultPlan.withIsolation(isolationWithProfile("web")), with))
                 .contains("web");
-        assertThat(RuntimeSpecification.appArmorProfile(usual.withIsolation(isolationWithProfile(IsolationPlan.UNCONFINED)), with))
+        assertThat(RuntimeSpecification.appArmorProfile(defaultPlan.withIsolation(isolationWithProfile(IsolationPlan.UNCONFINED)), with))
                 .isEmpty();
     }
 
     private static IsolationPlan isolationWithProfile(String profile) {
-        var usual = IsolationPlan.standard();
+        var defaults = IsolationPlan.standard();
         return new IsolationPlan(
-                usual.seccomp(),
+                defaults.seccomp(),
                 Optional.of(profile),
-                usual.paths(),
-                usual.namespaces(),
-                usual.parentGroup(),
-                usual.devices(),
-                usual.rules(),
-                usual.killScore(),
+                defaults.paths(),
+                defaults.namespaces(),
+                defaults.parentGroup(),
+                defaults.devices(),
+                defaults.rules(),
+                defaults.killScore(),
                 Optional.empty());
     }
 }

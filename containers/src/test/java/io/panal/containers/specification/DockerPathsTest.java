@@ -37,8 +37,8 @@ class DockerPathsTest {
         "dockers/volumes,             dockers/volumes",
         "data,                        data"
     })
-    void dockerDirectoriesMapToPanalsOnAHostWithoutDocker(String asked, String found) throws IOException {
-        assertThat(paths.redirect(folder.resolve(asked))).isEqualTo(folder.resolve(found));
+    void dockerDirectoriesMapToPanalsOnAHostWithoutDocker(String requested, String expected) throws IOException {
+        assertThat(paths.redirect(folder.resolve(requested))).isEqualTo(folder.resolve(expected));
     }
 
     @Test

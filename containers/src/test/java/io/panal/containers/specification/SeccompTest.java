@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 class SeccompTest {
-    private static final List<String> USUAL = defaultCapabilities();
+    private static final List<String> DEFAULT_CAPABILITIES = defaultCapabilities();
 
     private static List<String> defaultCapabilities() {
         try {
@@ -26,7 +26,7 @@ class SeccompTest {
     }
 
     private static boolean isSyscallAllowed(String call, long argument) {
-        for (JsonNode rule : SeccompProfile.forCapabilities(USUAL).path("syscalls")) {
+        for (JsonNode rule : SeccompProfile.forCapabilities(DEFAULT_CAPABILITIES).path("syscalls")) {
             boolean named = rule.path("names")
                     .valueStream()
                     .anyMatch(name -> name.asString("").equals(call));
@@ -136,7 +136,7 @@ class SeccompTest {
                 "{'defaultAction':'SCMP_ACT_ERRNO','syscalls':[{'action':'SCMP_ACT_ALLOW'}]} | either 'name' or 'names'",
             })
     void anInvalidProfileIsRejected(String profile, String text) {
-        assertThatThrownBy(() -> new UserSeccompProfile(USUAL).convert(profile.replace('\'', '"')))
+        assertThatThrownBy(() -> new UserSeccompProfile(DEFAULT_CAPABILITIES).convert(profile.replace('\'', '"')))
                 .hasMessageContaining(text);
     }
 }

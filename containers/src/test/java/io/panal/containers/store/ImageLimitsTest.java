@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @RequiresRoot
 class ImageLimitsTest {
-    private static final String LARGE = "{\"comment\":\"%s\"}".formatted("x".repeat(1 << 20));
+    private static final String OVERSIZED_CONFIGURATION = "{\"comment\":\"%s\"}".formatted("x".repeat(1 << 20));
 
     @TempDir
     private Path directory;
@@ -38,7 +38,7 @@ class ImageLimitsTest {
             // The store keeps no comment in memory.
             add(store, "comment:1", "{\"comment\":\"%s\"}".formatted("x".repeat(500_000)));
 
-            assertThatThrownBy(() -> add(store, "a:1", LARGE)).hasMessageContaining("larger than 1 MiB");
+            assertThatThrownBy(() -> add(store, "a:1", OVERSIZED_CONFIGURATION)).hasMessageContaining("larger than 1 MiB");
             assertThatThrownBy(() -> add(store, "a:1", "{\"history\":[%s{}]}".formatted("{},".repeat(50_000))))
                     .hasMessageContaining("more than 100000 values");
             assertThatThrownBy(() -> add(store, "a:1", configurationWithLargeLabel("b"))).hasMessageContaining("PANAL_DAEMON_HEAP");
@@ -52,7 +52,7 @@ class ImageLimitsTest {
 
     @Test
     void aStoredImageBeyondTheLimitIsDamaged() throws Exception {
-        byte[] configuration = LARGE.getBytes(UTF_8);
+        byte[] configuration = OVERSIZED_CONFIGURATION.getBytes(UTF_8);
         byte[] manifest = "{\"config\":{\"digest\":\"%s\"}}"
                 .formatted(ImageDocuments.digest(configuration))
                 .getBytes(UTF_8);

@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 /// is here, or in that test's list of refused ones.
 final class AllowedFields {
     /// A line has the path of a record, then its fields. [ServiceRights] checks those that name other objects.
-    static final Set<String> OF_SERVICE = parsePaths("""
+    static final Set<String> SERVICE_FIELDS = parsePaths("""
             : Name Labels Mode
             UpdateConfig: Parallelism Delay FailureAction Monitor MaxFailureRatio Order
             RollbackConfig: Parallelism Delay FailureAction Monitor MaxFailureRatio Order
@@ -45,20 +45,20 @@ final class AllowedFields {
             TaskTemplate.ContainerSpec.Ulimits: Name Hard Soft
             """);
 
-    static final Set<String> OF_HOST = parsePaths(": ShmSize");
+    static final Set<String> HOST_CONFIG_FIELDS = parsePaths(": ShmSize");
 
-    static final Set<String> OF_HOOKS = parsePaths("""
+    static final Set<String> HOOK_FIELDS = parsePaths("""
             pre_start: command user working_dir environment image per_replica
             post_start: command user working_dir environment image per_replica
             pre_stop: command user working_dir environment image per_replica
             """);
 
-    static final Set<String> OF_NETWORK =
+    static final Set<String> NETWORK_FIELDS =
             parsePaths(": Name Labels Driver Options Internal Attachable EnableIPv6 IPAM.Driver");
 
     /// By the end of a path: what its values, or the keys of its map, must match. The capabilities are Docker's
     /// default ones without `NET_RAW`, and the sysctls those that Kubernetes calls safe.
-    private static final Map<String, Pattern> VALUES = parsePatterns("""
+    private static final Map<String, Pattern> VALUE_PATTERNS = parsePatterns("""
             .Mounts.Type volume|tmpfs|image
             .DriverConfig.Name local
             .TmpfsOptions.Options exec|noexec
@@ -90,7 +90,7 @@ final class AllowedFields {
         Map<String, Pattern> patterns = new LinkedHashMap<>();
         table.lines()
                 .map(line -> line.split(" ", 2))
-                .forEach(line -> Stream.concat(OF_SERVICE.stream(), OF_NETWORK.stream())
+                .forEach(line -> Stream.concat(SERVICE_FIELDS.stream(), NETWORK_FIELDS.stream())
                         .filter(path -> path.endsWith(line[0]))
                         .forEach(path -> patterns.put(path, Pattern.compile(line[1]))));
         return patterns;
@@ -103,7 +103,7 @@ final class AllowedFields {
 
     private static Optional<String> findForbiddenField(String path, JsonNode node, Set<String> allowed) {
         if (allowed.contains(path)) {
-            return Optional.ofNullable(VALUES.get(path))
+            return Optional.ofNullable(VALUE_PATTERNS.get(path))
                     .flatMap(pattern -> valuesOrKeys(node)
                             .filter(word ->
                                     !word.isEmpty() && !pattern.matcher(word).matches())

@@ -68,13 +68,13 @@ public final class Deployer {
         return user.rights().canDeploy(Stacks.of(object, view));
     }
 
-    String adminOnlyMessage(String what) {
-        return "user %s may not use %s: only an administrator may".formatted(user.name(), Printable.line(what, 300));
+    String adminOnlyMessage(String feature) {
+        return "user %s may not use %s: only an administrator may".formatted(user.name(), Printable.line(feature, 300));
     }
 
-    String missingGrantMessage(String what, String option) {
+    String missingGrantMessage(String feature, String option) {
         return "user %1$s may not use %2$s: an administrator can grant it with `panal user update %1$s %3$s`"
-                .formatted(user.name(), Printable.line(what, 300), Printable.line(option, 300));
+                .formatted(user.name(), Printable.line(feature, 300), Printable.line(option, 300));
     }
 
     public Optional<String> refusalOfStack(String stack) {
@@ -167,8 +167,8 @@ public final class Deployer {
     }
 
     /// Whether a name begins with that of a foreign stack which has at least so many letters. DNS ignores case.
-    boolean hasForeignStackPrefix(String name, int letters) {
-        return IntStream.range(letters, Math.min(name.length(), STACK_CHARACTERS_MAX + 1))
+    boolean hasForeignStackPrefix(String name, int minLength) {
+        return IntStream.range(minLength, Math.min(name.length(), STACK_CHARACTERS_MAX + 1))
                 .filter(at -> name.charAt(at) == '_')
                 .mapToObj(at -> name.substring(0, at))
                 .flatMap(start -> Stream.of(start, start.toLowerCase(Locale.ROOT)))
@@ -311,7 +311,7 @@ public final class Deployer {
     public Optional<String> refusalToCreate(Network.NetworkSpec spec) {
         return refusalOfName(spec.name(), spec.labels())
                 .or(() -> refusalOfSize(spec))
-                .or(() -> AllowedFields.findForbiddenField(spec, AllowedFields.OF_NETWORK)
+                .or(() -> AllowedFields.findForbiddenField(spec, AllowedFields.NETWORK_FIELDS)
                         .or(() -> AllowedFields.findForbiddenLabel(spec.labels()))
                         .or(() -> forbiddenPart(spec))
                         .map(this::adminOnlyMessage));

@@ -34,9 +34,9 @@ public final class NameClaims {
         boolean hidesAlias = view.servicesLinked(RouteLink.IS_CALLED, name).stream()
                 .anyMatch(other -> !other.isConfined() && !deployer.owns(other));
         boolean isClaimed = view.servicesLinked(RouteLink.NEEDS, name).stream()
-                .filter(asker -> hidesAlias || !expectedStack(asker, name).equals(Stacks.of(spec.labels())))
-                .filter(asker -> ServiceBindings.mayReference(asker, spec, view))
-                .anyMatch(asker -> deployer.refusalToUse(asker).isPresent());
+                .filter(dependent -> hidesAlias || !expectedStack(dependent, name).equals(Stacks.of(spec.labels())))
+                .filter(dependent -> ServiceBindings.mayReference(dependent, spec, view))
+                .anyMatch(dependent -> deployer.refusalToUse(dependent).isPresent());
         return isClaimed
                 ? Optional.of(deployer.adminOnlyMessage(
                                 "the Name %s, by which somebody else's service calls its auth service or dependency"
@@ -79,17 +79,17 @@ public final class NameClaims {
         String name = removed.spec().name();
         String stack = Stacks.of(removed, view);
         return view.servicesLinked(RouteLink.NEEDS, name).stream()
-                .filter(asker -> name.contains("_") && !asker.id().equals(removed.id()))
-                .filter(asker -> !expectedStack(asker, name).equals(stack))
-                .filter(asker -> ServiceBindings.mayReference(asker, removed.spec(), view))
-                .flatMap(asker -> ServiceBindings.bind(asker, name, stack).stream())
+                .filter(dependent -> name.contains("_") && !dependent.id().equals(removed.id()))
+                .filter(dependent -> !expectedStack(dependent, name).equals(stack))
+                .filter(dependent -> ServiceBindings.mayReference(dependent, removed.spec(), view))
+                .flatMap(dependent -> ServiceBindings.bind(dependent, name, stack).stream())
                 .toList();
     }
 
     /// Returns the stack in which a service expects another: the recorded one, its own, or the longest that fits.
-    private static String expectedStack(Service asker, String name) {
-        String stack = Stacks.of(asker.spec().labels());
-        return ServiceBindings.boundStack(asker, name)
+    private static String expectedStack(Service dependent, String name) {
+        String stack = Stacks.of(dependent.spec().labels());
+        return ServiceBindings.boundStack(dependent, name)
                 .orElse(name.startsWith(stack + "_") ? stack : longestStackPrefix(name));
     }
 

@@ -67,7 +67,7 @@ public final class PrivilegedServices {
     }
 
     private static Optional<String> findPrivilege(ServiceSpec spec, View view) {
-        return AllowedFields.findForbiddenField(spec, AllowedFields.OF_SERVICE)
+        return AllowedFields.findForbiddenField(spec, AllowedFields.SERVICE_FIELDS)
                 .or(() -> spec.extensions().taskExtensions().flatMap(ServiceRights::forbiddenExtension))
                 .or(() -> spec.desiredNetworks().stream()
                         .map(network -> view.find("network", network.target())

@@ -21,13 +21,13 @@ enum Quota {
     /// Why a service may not get this spec. A stack above its quota may still be updated and shrink.
     Optional<String> refusal(Deployer deployer, Id<Service> id, ServiceSpec spec) {
         View view = deployer.view();
-        long most = quotaLimit(deployer.user().rights());
-        if (this != TASKS && most == 0) {
+        long quotaLimit = quotaLimit(deployer.user().rights());
+        if (this != TASKS && quotaLimit == 0) {
             return Optional.empty();
         }
         if (limitPerTask(spec.taskTemplate()) <= 0) {
             return Optional.of(
-                    deployer.adminOnlyMessage("a service without a limit, because of the quota " + formatCliOption(most))
+                    deployer.adminOnlyMessage("a service without a limit, because of the quota " + formatCliOption(quotaLimit))
                             + ". Set deploy.resources.limits."
                             + (this == CPUS ? "cpus, or --limit-cpu" : "memory, or --limit-memory"));
         }
@@ -40,7 +40,7 @@ enum Quota {
             return Optional.empty();
         }
         String stack = Stacks.of(spec.labels());
-        double all = usageDuringUpdate(id, spec, view)
+        double stackUsage = usageDuringUpdate(id, spec, view)
                 + view.servicesOfStack(stack).stream()
                         .filter(other -> !other.id().equals(id))
                         .mapToDouble(other -> chargedUsage(other, view))
@@ -50,10 +50,10 @@ enum Quota {
             case CPUS -> "CPUs";
             case MEMORY -> "of memory";
         };
-        return all > (double) most
+        return stackUsage > (double) quotaLimit
                 ? Optional.of(deployer.missingGrantMessage(
-                        "%s %s in stack %s, whose limit is %s".formatted(formatAmount((long) all), noun, stack, formatAmount(most)),
-                        formatCliOption((long) all)))
+                        "%s %s in stack %s, whose limit is %s".formatted(formatAmount((long) stackUsage), noun, stack, formatAmount(quotaLimit)),
+                        formatCliOption((long) stackUsage)))
                 : Optional.empty();
     }
 

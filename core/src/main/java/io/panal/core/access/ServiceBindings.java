@@ -17,30 +17,30 @@ public final class ServiceBindings {
     private ServiceBindings() {}
 
     /// Whether a service may have the other as its auth service, or depend on it.
-    public static boolean mayReference(Service asker, ServiceSpec other, View view) {
-        String stack = Stacks.of(other.labels());
-        String bound = bindingsOf(asker).get(other.name());
-        return !asker.isConfined()
-                || stack.equals(Stacks.of(asker.spec().labels()))
+    public static boolean mayReference(Service dependent, ServiceSpec target, View view) {
+        String stack = Stacks.of(target.labels());
+        String bound = bindingsOf(dependent).get(target.name());
+        return !dependent.isConfined()
+                || stack.equals(Stacks.of(dependent.spec().labels()))
                 || stack.equals(bound)
                 || Author.ANY_STACK.equals(bound)
-                || (bound == null && wasAuthorizedBeforeBindings(asker, other, view));
+                || (bound == null && wasAuthorizedBeforeBindings(dependent, target, view));
     }
 
     /// Release 0.2.0 stored no bindings. It judged each service that existed, and let a deployer write the full
     /// name of another stack's service only then.
-    private static boolean wasAuthorizedBeforeBindings(Service asker, ServiceSpec other, View view) {
-        boolean isFullName = other.name().startsWith(Stacks.of(other.labels()) + "_")
-                && !other.name().startsWith(Stacks.of(asker, view) + "_");
-        boolean isOlder = view.serviceNamed(other.name()).stream()
+    private static boolean wasAuthorizedBeforeBindings(Service dependent, ServiceSpec target, View view) {
+        boolean isFullName = target.name().startsWith(Stacks.of(target.labels()) + "_")
+                && !target.name().startsWith(Stacks.of(dependent, view) + "_");
+        boolean isOlder = view.serviceNamed(target.name()).stream()
                 .anyMatch(stored ->
-                        stored.meta().createdAt().isBefore(asker.meta().createdAt()));
-        return (isFullName || isOlder) && referencedNames(asker.spec()).anyMatch(other.name()::equals);
+                        stored.meta().createdAt().isBefore(dependent.meta().createdAt()));
+        return (isFullName || isOlder) && referencedNames(dependent.spec()).anyMatch(target.name()::equals);
     }
 
     /// The service that a full name in the asker's labels means.
-    public static Optional<Service> find(Service asker, String name, View view) {
-        return view.serviceNamed(name).filter(other -> mayReference(asker, other.spec(), view));
+    public static Optional<Service> find(Service dependent, String name, View view) {
+        return view.serviceNamed(name).filter(other -> mayReference(dependent, other.spec(), view));
     }
 
     /// The deployment to store with a service that has passed [Deployer]. An administrator vouches only for names
@@ -69,18 +69,18 @@ public final class ServiceBindings {
     }
 
     /// Returns the one stack to which a name in a service's labels is bound.
-    static Optional<String> boundStack(Service asker, String name) {
-        return Optional.ofNullable(bindingsOf(asker).get(name)).filter(stack -> !stack.equals(Author.ANY_STACK));
+    static Optional<String> boundStack(Service dependent, String name) {
+        return Optional.ofNullable(bindingsOf(dependent).get(name)).filter(stack -> !stack.equals(Author.ANY_STACK));
     }
 
     /// Returns the service with a name bound to a stack; empty for one of release 0.1.0, which has no deployment.
-    static Optional<Service> bind(Service asker, String name, String stack) {
-        Map<String, String> bindings = new TreeMap<>(bindingsOf(asker));
+    static Optional<Service> bind(Service dependent, String name, String stack) {
+        Map<String, String> bindings = new TreeMap<>(bindingsOf(dependent));
         bindings.put(name, stack);
-        return asker.deployment()
+        return dependent.deployment()
                 .map(last -> last.withAuthor(
                         new Author(last.author().map(Author::name).orElse(""), last.isConfined(), bindings)))
-                .map(asker::withDeployment);
+                .map(dependent::withDeployment);
     }
 
     private static Map<String, String> bindingsOf(Service service) {

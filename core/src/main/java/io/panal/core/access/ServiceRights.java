@@ -32,12 +32,12 @@ import java.util.stream.Stream;
 ///
 /// @param stack the service's stack
 record ServiceRights(Deployer deployer, View view, String stack) {
-    private static final Pattern OF_KERNEL =
+    private static final Pattern FORBIDDEN_TARGET =
             Pattern.compile("(?s)[/.]*(/|^)(dev(?!/shm/?$)|proc|sys)(/.*)?|(.*/)?\\.\\.(/.*)?");
 
     /// @return why it is refused, with the field and who can grant it
     Optional<String> refusal(ServiceSpec spec) {
-        return AllowedFields.findForbiddenField(spec, AllowedFields.OF_SERVICE)
+        return AllowedFields.findForbiddenField(spec, AllowedFields.SERVICE_FIELDS)
                 .or(() -> AllowedFields.findForbiddenLabel(spec.labels()))
                 .or(() -> spec.extensions()
                         .schedule()
@@ -57,8 +57,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .or(() -> new GrantChecks(deployer).refusal(spec));
     }
 
-    private static <T> Optional<String> firstRefusal(Stream<T> all, Function<T, Optional<String>> rule) {
-        return all.flatMap(each -> rule.apply(each).stream()).findFirst();
+    private static <T> Optional<String> firstRefusal(Stream<T> candidates, Function<T, Optional<String>> rule) {
+        return candidates.flatMap(candidate -> rule.apply(candidate).stream()).findFirst();
     }
 
     private User.Grants grants() {
@@ -73,9 +73,9 @@ record ServiceRights(Deployer deployer, View view, String stack) {
 
     /// Returns the first label and field of the extensions that only an administrator may set.
     static Optional<String> forbiddenExtension(TaskExtensions task) {
-        return AllowedFields.findForbiddenField(task.hooks(), AllowedFields.OF_HOOKS)
+        return AllowedFields.findForbiddenField(task.hooks(), AllowedFields.HOOK_FIELDS)
                 .map(field -> Label.HOOKS + " with " + field)
-                .or(() -> AllowedFields.findForbiddenField(task.host(), AllowedFields.OF_HOST)
+                .or(() -> AllowedFields.findForbiddenField(task.host(), AllowedFields.HOST_CONFIG_FIELDS)
                         .map(field -> Label.HOST + " with " + field));
     }
 
@@ -95,7 +95,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         ? Optional.empty()
                         : Optional.of("another " + Deployment.STACK))
                 .map(label -> label + " in ContainerSpec.Labels")
-                .or(() -> targets.filter(OF_KERNEL.asMatchPredicate())
+                .or(() -> targets.filter(FORBIDDEN_TARGET.asMatchPredicate())
                         .findFirst()
                         .map("a mount's or file's Target "::concat))
                 .map(deployer::adminOnlyMessage)
@@ -162,7 +162,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
 
     /// Both meanings of a name in a label, because the second holds once the first is removed.
     private Stream<Secret> candidateSecrets(String name) {
-        return Stream.of(stack + "_" + name, name).flatMap(each -> view.secretNamed(each).stream());
+        return Stream.of(stack + "_" + name, name).flatMap(fullName -> view.secretNamed(fullName).stream());
     }
 
     private Optional<String> refusalOfSecret(String field, Secret secret) {
@@ -272,7 +272,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         || !name.contains("_")
                         || view.serviceNamed(name).isPresent())
                 && Stream.of(stack + "_" + name, name)
-                        .flatMap(each -> view.serviceNamed(each).stream())
+                        .flatMap(fullName -> view.serviceNamed(fullName).stream())
                         .allMatch(deployer::owns);
         return isOwn
                 ? Optional.empty()

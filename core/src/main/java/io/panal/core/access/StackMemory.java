@@ -16,13 +16,13 @@ import java.util.Optional;
 /// @param shareBytes what one stack may take, including its history
 public record StackMemory(long stateBytes, long shareBytes) {
     /// The state gets one part in so many of the smallest manager's heap.
-    private static final int HEAP_PARTS = 3;
+    private static final int HEAP_DIVISOR = 3;
     /// Even the only stack with a deployer leaves half for the administrators' objects.
     private static final int SHARES_MIN = 2;
     /// More stacks are not expected to be full at once. If they are, `stateBytes` stops them.
     private static final int SHARES_MAX = 10;
     /// A stack's history gets one part in so many of its share.
-    private static final int SHARE_PARTS = 4;
+    private static final int HISTORY_DIVISOR = 4;
 
     /// Beyond its share, a stack's old specs and revisions may take at most so many times as much as its present ones.
     private static final int RETAINED_FACTOR_MAX = 3;
@@ -31,7 +31,7 @@ public record StackMemory(long stateBytes, long shareBytes) {
 
     public static StackMemory of(View view) {
         long stateBytes =
-                view.managers().stream().mapToLong(Node::heapBytes).min().orElse(Long.MAX_VALUE) / HEAP_PARTS;
+                view.managers().stream().mapToLong(Node::heapBytes).min().orElse(Long.MAX_VALUE) / HEAP_DIVISOR;
         long shares = Math.max(
                 SHARES_MIN, view.stacksWithDeployers().limit(SHARES_MAX).count());
         return new StackMemory(stateBytes, stateBytes / shares);
@@ -39,7 +39,7 @@ public record StackMemory(long stateBytes, long shareBytes) {
 
     /// Returns the limit of a stack's [Footprint#historyBytes].
     public long historyBytes() {
-        return shareBytes / SHARE_PARTS;
+        return shareBytes / HISTORY_DIVISOR;
     }
 
     /// Returns the limit of a stack's [Footprint#objectBytes].

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 /// therefore meets only services which that deployer could enter anyway. An instance serves one view.
 public final class TrialRights {
     private final View view;
-    private final Map<Id<Service>, List<Deployer>> controllers = new TreeMap<>();
-    private final Map<Id<User>, Map<Id<Service>, Boolean>> verdicts = new TreeMap<>();
+    private final Map<Id<Service>, List<Deployer>> controllingDeployers = new TreeMap<>();
+    private final Map<Id<User>, Map<Id<Service>, Boolean>> mayUseCache = new TreeMap<>();
 
     public TrialRights(View view) {
         this.view = view;
@@ -32,7 +32,7 @@ public final class TrialRights {
 
     /// Returns whether the code of one service may connect to another in a check.
     public boolean mayReach(Service source, Service target) {
-        List<Deployer> deployers = controllers.computeIfAbsent(source.id(), _ -> findControllers(source));
+        List<Deployer> deployers = controllingDeployers.computeIfAbsent(source.id(), _ -> findControllers(source));
         return deployers.isEmpty()
                 || isOpenToDeployers(target)
                 || deployers.stream().anyMatch(deployer -> mayUse(deployer, target));
@@ -71,7 +71,7 @@ public final class TrialRights {
     }
 
     private boolean mayUse(Deployer deployer, Service service) {
-        return verdicts.computeIfAbsent(deployer.user().id(), _ -> new TreeMap<>())
+        return mayUseCache.computeIfAbsent(deployer.user().id(), _ -> new TreeMap<>())
                 .computeIfAbsent(
                         service.id(), _ -> deployer.refusalToUse(service).isEmpty());
     }

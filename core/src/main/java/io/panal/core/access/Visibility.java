@@ -28,7 +28,7 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// @param rights the user's rights, or fewer
 public record Visibility(User user, User.Rights rights, View view) {
-    private static final List<String> OF_INFO = List.of(
+    private static final List<String> VISIBLE_INFO_FIELDS = List.of(
             "ID",
             "Name",
             "ServerVersion",
@@ -41,11 +41,11 @@ public record Visibility(User user, User.Rights rights, View view) {
             "DefaultRuntime",
             "Swarm");
 
-    private static final List<String> OPEN_LABELS = Stream.concat(
+    private static final List<String> VISIBLE_LABELS = Stream.concat(
                     Stream.of(Deployment.STACK),
                     Settings.ALL.stream().filter(Setting::isVisible).map(Setting::key))
             .toList();
-    private static final Pattern COMMAND =
+    private static final Pattern QUOTED_COMMAND =
             Pattern.compile("(?s)(?<=command |exec: )\".*?(?= ended with exit code [0-9]|$)");
 
     /// A filter would confirm a guess of a hidden value, so it finds only what the user deploys.
@@ -53,7 +53,7 @@ public record Visibility(User user, User.Rights rights, View view) {
     /// @param labels the request's filters, as `NAME` or `NAME=VALUE`
     public Visibility withFilters(List<String> labels) {
         boolean isGuess =
-                labels.stream().anyMatch(label -> label.contains("=") && !OPEN_LABELS.contains(label.split("=", 2)[0]));
+                labels.stream().anyMatch(label -> label.contains("=") && !VISIBLE_LABELS.contains(label.split("=", 2)[0]));
         return isGuess
                 ? new Visibility(
                         user, new User.Rights(false, List.of(), rights.deploy(), rights.grants(), rights.tasks()), view)
@@ -62,7 +62,7 @@ public record Visibility(User user, User.Rights rights, View view) {
 
     /// An error without the command that it quotes.
     private static String redactCommand(String error) {
-        return COMMAND.matcher(error).replaceAll("(hidden)");
+        return QUOTED_COMMAND.matcher(error).replaceAll("(hidden)");
     }
 
     public boolean isVisible(Stored<?> object) {
@@ -162,11 +162,11 @@ public record Visibility(User user, User.Rights rights, View view) {
                         .withObjectProperty("Spec")
                         .retain("Name", "Labels")
                         .withObjectProperty("Labels")
-                        .retain(OPEN_LABELS);
+                        .retain(VISIBLE_LABELS);
             case SYSTEM_INFO ->
                 filterResponse(
                         Operation.SWARM_INSPECT,
-                        json.retain(OF_INFO).withObjectProperty("Swarm").withObjectProperty("Cluster"));
+                        json.retain(VISIBLE_INFO_FIELDS).withObjectProperty("Swarm").withObjectProperty("Cluster"));
             case SYSTEM_PROBLEMS ->
                 json.withArrayProperty("Problems").removeIf(problem -> !filterProblem((ObjectNode) problem));
             case SYSTEM_USAGE ->
@@ -227,7 +227,7 @@ public record Visibility(User user, User.Rights rights, View view) {
         }
         if (node.path("Labels") instanceof ObjectNode labels) {
             List.copyOf(labels.propertyNames()).stream()
-                    .filter(name -> !OPEN_LABELS.contains(name))
+                    .filter(name -> !VISIBLE_LABELS.contains(name))
                     .forEach(name -> labels.put(name, ""));
         }
         if (node instanceof ObjectNode object) {

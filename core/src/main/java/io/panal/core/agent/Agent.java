@@ -26,11 +26,11 @@ import java.util.stream.Stream;
 /// stops and removes tasks that the orders do not contain.
 public final class Agent implements Actor<AgentEvent, AgentEffect> {
     /// The exit code after SIGKILL.
-    private static final int KILLED = 137;
+    private static final int SIGKILL_EXIT_CODE = 137;
 
     private final TreeMap<Id<Task>, LocalTask> tasks = new TreeMap<>();
     private final SteadyTime time = new SteadyTime();
-    private final PendingReports news = new PendingReports();
+    private final PendingReports pendingReports = new PendingReports();
     private final LocalPulls pulls = new LocalPulls();
     private final List<AgentEffect> effects = new ArrayList<>();
     /// Tasks that are ready to start when others have stopped.
@@ -45,14 +45,14 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     public List<AgentEffect> on(AgentEvent event, Instant clock) {
         effects.clear();
         if (event instanceof AgentEvent.ClockJumped(Duration by)) {
-            news.onClockJump(time.onClockJump(by));
+            pendingReports.onClockJump(time.onClockJump(by));
         }
         Instant now = time.at(clock);
         switch (event) {
             case AgentEvent.Found(List<AgentEvent.FoundTask> found) -> adopt(found, now);
             case AgentEvent.SessionOpened(String opened) -> onSessionOpened(opened);
-            case AgentEvent.Ordered(String of, Assignments orders) -> applyOrders(of, orders, now);
-            case AgentEvent.Connected(String of, long made) -> acknowledge(of, made);
+            case AgentEvent.Ordered(String eventSession, Assignments orders) -> applyOrders(eventSession, orders, now);
+            case AgentEvent.Connected(String eventSession, long appliedGeneration) -> acknowledge(eventSession, appliedGeneration);
             case AgentEvent.Dismissed _ -> onDismissed(now);
             case AgentEvent.Prepared(
                     Id<Task> id,
@@ -87,7 +87,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             case AgentEvent.Failed(Id<Task> id, TaskStatus.Reason kind, String reason) -> onFailed(id, kind, reason, now);
             case AgentEvent.Pulled(Id<Task> id, TaskStatus.Pull result) -> {
                 if (pulls.onPullFinished(id, result, now)) {
-                    localTask(id).status().ifPresent(status -> news.add(id, status));
+                    localTask(id).status().ifPresent(status -> pendingReports.add(id, status));
                 }
             }
             case AgentEvent.Lapsed(Id<Task> id) -> onLeaseExpired(id, now);
@@ -109,7 +109,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     public Optional<Instant> wakeAt() {
         return session.isEmpty()
                 ? Optional.empty()
-                : Stream.concat(news.dueAt().stream(), pulls.dueAt().stream())
+                : Stream.concat(pendingReports.dueAt().stream(), pulls.dueAt().stream())
                         .min(Instant::compareTo)
                         .map(time::clockAt);
     }
@@ -119,29 +119,29 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     }
 
     private void adopt(List<AgentEvent.FoundTask> found, Instant now) {
-        for (AgentEvent.FoundTask each : found) {
-            LocalTask task = LocalTask.fromFoundTask(each);
-            if (each.condition() == AgentEvent.FoundTask.Condition.ENDED_WITH_HOST) {
-                task = task.withStatus(now, TaskState.SHUTDOWN, "its host went down", "", each.exitCode());
-            } else if (each.condition() == AgentEvent.FoundTask.Condition.LAPSED) {
-                task = task.withStatus(Fences.leaseExpiredStatus(now), each.exitCode());
+        for (AgentEvent.FoundTask foundTask : found) {
+            LocalTask task = LocalTask.fromFoundTask(foundTask);
+            if (foundTask.condition() == AgentEvent.FoundTask.Condition.ENDED_WITH_HOST) {
+                task = task.withStatus(now, TaskState.SHUTDOWN, "its host went down", "", foundTask.exitCode());
+            } else if (foundTask.condition() == AgentEvent.FoundTask.Condition.LAPSED) {
+                task = task.withStatus(Fences.leaseExpiredStatus(now), foundTask.exitCode());
             } else if (task.phase() == LocalTask.Phase.ENDED) {
                 task = withExitStatus(
-                        task, each.exitCode(), each.condition() == AgentEvent.FoundTask.Condition.OUT_OF_MEMORY, now);
+                        task, foundTask.exitCode(), foundTask.condition() == AgentEvent.FoundTask.Condition.OUT_OF_MEMORY, now);
             }
-            tasks.put(each.task(), task);
+            tasks.put(foundTask.task(), task);
         }
     }
 
-    private void onSessionOpened(String opened) {
-        session = opened;
+    private void onSessionOpened(String newSession) {
+        session = newSession;
         generation = 0;
-        news.clear();
-        tasks.forEach((id, task) -> task.status().ifPresent(status -> news.add(id, status)));
+        pendingReports.clear();
+        tasks.forEach((id, task) -> task.status().ifPresent(status -> pendingReports.add(id, status)));
     }
 
-    private void applyOrders(String of, Assignments orders, Instant now) {
-        if (!of.equals(session) || orders.generation() <= generation) {
+    private void applyOrders(String ordersSession, Assignments orders, Instant now) {
+        if (!ordersSession.equals(session) || orders.generation() <= generation) {
             return;
         }
         boolean isFirst = generation == 0;
@@ -153,32 +153,32 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             network = orders.network();
             effects.add(new AgentEffect.Connect(session, generation, network));
         }
-        TreeSet<Id<Task>> unnamed = new TreeSet<>(tasks.keySet());
+        TreeSet<Id<Task>> unassigned = new TreeSet<>(tasks.keySet());
         if (!orders.volumes().isEmpty()) {
             // Whether a task may start depends on the new orders of the others.
             tasks.replaceAll((_, task) -> task.withoutOrder());
             orders.tasks().forEach(order -> tasks.computeIfPresent(order.task(), (_, task) -> task.withOrder(order)));
         }
         for (Assignment order : orders.tasks()) {
-            unnamed.remove(order.task());
+            unassigned.remove(order.task());
             pulls.updateRequest(order.task(), order.pull(), now);
             update(order.task(), localTask(order.task()).withOrder(order), now);
         }
-        for (Id<Task> id : unnamed) {
+        for (Id<Task> id : unassigned) {
             update(id, localTask(id).withoutOrder(), now);
         }
     }
 
-    private void acknowledge(String of, long made) {
-        if (of.equals(session)) {
-            effects.add(new AgentEffect.Acknowledge(of, made));
+    private void acknowledge(String ordersSession, long appliedGeneration) {
+        if (ordersSession.equals(session)) {
+            effects.add(new AgentEffect.Acknowledge(ordersSession, appliedGeneration));
         }
     }
 
     private void onDismissed(Instant now) {
         session = "";
         hasOrders = true;
-        news.clear();
+        pendingReports.clear();
         for (Id<Task> id : List.copyOf(tasks.keySet())) {
             update(id, localTask(id).withoutOrder(), now);
         }
@@ -186,9 +186,9 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     }
 
     /// A container may end before the event about its start arrives. Such a late event is ignored.
-    private void updateIfInPhase(Id<Task> id, LocalTask.Phase from, LocalTask arrived, Instant now) {
-        if (localTask(id).phase() == from) {
-            update(id, arrived, now);
+    private void updateIfInPhase(Id<Task> id, LocalTask.Phase expectedPhase, LocalTask next, Instant now) {
+        if (localTask(id).phase() == expectedPhase) {
+            update(id, next, now);
         }
     }
 
@@ -205,7 +205,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             LocalTask over = task.withPhase(LocalTask.Phase.ENDED, task.containerId(), 0);
             // A task that was stopped while it waited for its first lease has lost nothing.
             boolean isWithdrawn = task.phase() == LocalTask.Phase.STARTING && !isDesired(task);
-            update(id, isWithdrawn ? over : over.withStatus(Fences.leaseExpiredStatus(now), KILLED), now);
+            update(id, isWithdrawn ? over : over.withStatus(Fences.leaseExpiredStatus(now), SIGKILL_EXIT_CODE), now);
         }
     }
 
@@ -219,25 +219,25 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     }
 
     private static LocalTask withExitStatus(LocalTask task, int exitCode, boolean outOfMemory, Instant now) {
-        boolean asked = task.phase() == LocalTask.Phase.STOPPING;
-        LocalTask over = task.withPhase(LocalTask.Phase.ENDED, task.containerId(), 0);
-        if (asked) {
-            return over.withStatus(
-                    now, TaskState.SHUTDOWN, "shutdown", exitCode == KILLED ? gracePeriodError(task) : "", exitCode);
+        boolean wasStopRequested = task.phase() == LocalTask.Phase.STOPPING;
+        LocalTask endedTask = task.withPhase(LocalTask.Phase.ENDED, task.containerId(), 0);
+        if (wasStopRequested) {
+            return endedTask.withStatus(
+                    now, TaskState.SHUTDOWN, "shutdown", exitCode == SIGKILL_EXIT_CODE ? gracePeriodError(task) : "", exitCode);
         }
         if (task.phase() == LocalTask.Phase.CONDEMNED) {
             // Swarm reports success if an unhealthy container exits with 0, and then does not restart services
             // that restart on failure. Panal reports a failure.
-            return over.withStatus(now, TaskState.FAILED, "started", unhealthyError(task.checkOutput(), exitCode), exitCode);
+            return endedTask.withStatus(now, TaskState.FAILED, "started", unhealthyError(task.checkOutput(), exitCode), exitCode);
         }
         String exit = "task: non-zero exit (%d)".formatted(exitCode);
         if (exitCode != 0 && outOfMemory) {
             TaskStatus failed = TaskStatus.of(now, TaskState.FAILED, "started");
-            return over.withStatus(failed.withError(TaskStatus.Reason.OUT_OF_MEMORY, "out of memory (" + exit + ")"), exitCode);
+            return endedTask.withStatus(failed.withError(TaskStatus.Reason.OUT_OF_MEMORY, "out of memory (" + exit + ")"), exitCode);
         }
         return exitCode == 0
-                ? over.withStatus(now, TaskState.COMPLETE, "finished", "", 0)
-                : over.withStatus(now, TaskState.FAILED, "started", exit, exitCode);
+                ? endedTask.withStatus(now, TaskState.COMPLETE, "finished", "", 0)
+                : endedTask.withStatus(now, TaskState.FAILED, "started", exit, exitCode);
     }
 
     /// Empty if its spec wants it to be killed at once.
@@ -278,7 +278,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             update(id, task.withPhase(LocalTask.Phase.ENDED, "", 0), now);
         } else {
             tasks.remove(id);
-            news.remove(id);
+            pendingReports.remove(id);
             pulls.forget(id);
         }
     }
@@ -291,7 +291,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
         LocalTask next = changed.phase().isBusy() || !hasOrders ? changed : reconcileTask(id, changed, now);
         tasks.put(id, next);
-        next.status().filter(status -> !before.equals(Optional.of(status))).ifPresent(status -> news.add(id, status));
+        next.status().filter(status -> !before.equals(Optional.of(status))).ifPresent(status -> pendingReports.add(id, status));
     }
 
     private static boolean isDesired(LocalTask task) {
@@ -375,7 +375,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             return;
         }
         List<Report> reports = new ArrayList<>();
-        for (Id<Task> id : news.takeDue(now)) {
+        for (Id<Task> id : pendingReports.takeDue(now)) {
             localTask(id).status().ifPresent(status -> reports.add(new Report(id, status.withPull(pulls.resultOf(id)))));
         }
         if (!reports.isEmpty()) {

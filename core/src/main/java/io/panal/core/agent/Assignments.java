@@ -54,6 +54,6 @@ public record Assignments(
     /// @param issuer public key (DER, base 64) of the wanted issuer of the node's certificate
     public record Trust(String roots, String issuer) {
         /// No change.
-        public static final Trust UNSAID = new Trust("", "");
+        public static final Trust UNCHANGED = new Trust("", "");
     }
 }

@@ -40,24 +40,24 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
         List<T> put = new ArrayList<>();
         List<K> gone = new ArrayList<>();
         int old = 0;
-        for (T each : next) {
+        for (T element : next) {
             // Most elements are the same object, so this comparison is quick.
-            if (old < previous.size() && Objects.equals(previous.get(old), each)) {
+            if (old < previous.size() && Objects.equals(previous.get(old), element)) {
                 old++;
                 continue;
             }
-            K elementKey = key.apply(each);
+            K elementKey = key.apply(element);
             while (old < previous.size() && key.apply(previous.get(old)).compareTo(elementKey) < 0) {
                 gone.add(key.apply(previous.get(old++)));
             }
             boolean isKnown =
                     old < previous.size() && key.apply(previous.get(old)).equals(elementKey);
-            if (!isKnown || !previous.get(old).equals(each)) {
-                put.add(each);
+            if (!isKnown || !previous.get(old).equals(element)) {
+                put.add(element);
             }
             old += isKnown ? 1 : 0;
         }
-        previous.subList(old, previous.size()).forEach(each -> gone.add(key.apply(each)));
+        previous.subList(old, previous.size()).forEach(removed -> gone.add(key.apply(removed)));
         return new Difference<>(put, gone);
     }
 
@@ -70,23 +70,23 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
     /// @param previous may already lack removed elements, or contain new ones
     public List<T> applyTo(List<T> previous, Function<T, K> key) {
         List<T> merged = new ArrayList<>(previous.size() + put.size());
-        int taken = 0;
-        int fresh = 0;
-        int ended = 0;
-        while (fresh < put.size() || ended < gone.size()) {
-            boolean isPut = ended == gone.size()
-                    || (fresh < put.size() && key.apply(put.get(fresh)).compareTo(gone.get(ended)) < 0);
-            K next = isPut ? key.apply(put.get(fresh)) : gone.get(ended);
-            int at = lowerBound(next, previous, taken, key);
-            merged.addAll(previous.subList(taken, at));
-            taken = at < previous.size() && key.apply(previous.get(at)).equals(next) ? at + 1 : at;
+        int copied = 0;
+        int putIndex = 0;
+        int goneIndex = 0;
+        while (putIndex < put.size() || goneIndex < gone.size()) {
+            boolean isPut = goneIndex == gone.size()
+                    || (putIndex < put.size() && key.apply(put.get(putIndex)).compareTo(gone.get(goneIndex)) < 0);
+            K next = isPut ? key.apply(put.get(putIndex)) : gone.get(goneIndex);
+            int at = lowerBound(next, previous, copied, key);
+            merged.addAll(previous.subList(copied, at));
+            copied = at < previous.size() && key.apply(previous.get(at)).equals(next) ? at + 1 : at;
             if (isPut) {
-                merged.add(put.get(fresh++));
+                merged.add(put.get(putIndex++));
             } else {
-                ended++;
+                goneIndex++;
             }
         }
-        merged.addAll(previous.subList(taken, previous.size()));
+        merged.addAll(previous.subList(copied, previous.size()));
         return merged;
     }
 

@@ -57,13 +57,13 @@ public final class LastOrders {
     /// At the node: the orders after a message with changes.
     ///
     /// @throws IllegalStateException if the changes do not follow the orders that this node has
-    public Assignments decode(Downward.Changes news) {
-        List<String> files = internFiles(news.files());
+    public Assignments decode(Downward.Changes message) {
+        List<String> files = internFiles(message.files());
         var specs = new SharedSpecs();
-        if (!news.changes().tasks().put().isEmpty()) {
+        if (!message.changes().tasks().put().isEmpty()) {
             last.ifPresent(known -> known.tasks().forEach(specs::remember));
         }
-        OrderChanges changes = news.changes().mapTasks(taskExpander(specs, news.sharedSpecs(), files));
+        OrderChanges changes = message.changes().mapTasks(taskExpander(specs, message.sharedSpecs(), files));
         Assignments previous = last.filter(known -> known.generation() == changes.since())
                 .orElseThrow(() -> new IllegalStateException(
                         "changes of orders that this node does not have: generation " + changes.since()));

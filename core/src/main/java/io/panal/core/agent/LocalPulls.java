@@ -14,7 +14,7 @@ final class LocalPulls {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(15);
 
     private final TreeMap<Id<Task>, Assignment.Pull> requests = new TreeMap<>();
-    private final TreeMap<Id<Task>, Instant> starts = new TreeMap<>();
+    private final TreeMap<Id<Task>, Instant> startTimes = new TreeMap<>();
 
     /// They outlast their requests, because the scheduler reads that of a task that has stopped.
     private final TreeMap<Id<Task>, TaskStatus.Pull> results = new TreeMap<>();
@@ -22,9 +22,9 @@ final class LocalPulls {
     void updateRequest(Id<Task> task, Optional<Assignment.Pull> request, Instant now) {
         if (request.isEmpty()) {
             requests.remove(task);
-            starts.remove(task);
+            startTimes.remove(task);
         } else if (!request.get().equals(requests.put(task, request.get()))) {
-            starts.put(task, now);
+            startTimes.put(task, now);
         }
     }
 
@@ -35,7 +35,7 @@ final class LocalPulls {
             return false;
         }
         if (result.failure().isPresent()) {
-            starts.put(task, now.plus(RETRY_DELAY));
+            startTimes.put(task, now.plus(RETRY_DELAY));
         }
         return !result.equals(results.put(task, result));
     }
@@ -46,21 +46,21 @@ final class LocalPulls {
 
     void forget(Id<Task> task) {
         requests.remove(task);
-        starts.remove(task);
+        startTimes.remove(task);
         results.remove(task);
     }
 
     Optional<Instant> dueAt() {
-        return starts.values().stream().min(Instant::compareTo);
+        return startTimes.values().stream().min(Instant::compareTo);
     }
 
     /// The pulls to begin now.
     List<AgentEffect.Pull> takeDue(Instant now) {
         List<AgentEffect.Pull> due = requests.entrySet().stream()
-                .filter(each -> !starts.getOrDefault(each.getKey(), Instant.MAX).isAfter(now))
-                .map(each -> new AgentEffect.Pull(each.getKey(), each.getValue()))
+                .filter(entry -> !startTimes.getOrDefault(entry.getKey(), Instant.MAX).isAfter(now))
+                .map(entry -> new AgentEffect.Pull(entry.getKey(), entry.getValue()))
                 .toList();
-        due.forEach(pull -> starts.remove(pull.task()));
+        due.forEach(pull -> startTimes.remove(pull.task()));
         return due;
     }
 }

@@ -103,28 +103,28 @@ record LocalTask(
     }
 
     /// A reported state never goes back, and never changes after the task's end.
-    LocalTask withStatus(TaskStatus news, int exitCode) {
-        TaskState state = news.state();
+    LocalTask withStatus(TaskStatus newStatus, int exitCode) {
+        TaskState state = newStatus.state();
         if (status.filter(last -> last.state().isTerminal() || last.state().compareTo(state) >= 0)
                 .isPresent()) {
             return this;
         }
-        TaskStatus told = news;
+        TaskStatus reported = newStatus;
         if (!containerId.isEmpty()) {
-            told = told.withContainer(new TaskStatus.ContainerStatus(
+            reported = reported.withContainer(new TaskStatus.ContainerStatus(
                     containerId, pid, exitCode, facts.imageDigest(), facts.hasLocalData()));
         }
         if (state == TaskState.RUNNING && !ports.isEmpty()) {
-            told = told.withPorts(ports);
+            reported = reported.withPorts(ports);
         }
-        return new LocalTask(order, phase, containerId, pid, ports, facts, Optional.of(told), checkOutput);
+        return new LocalTask(order, phase, containerId, pid, ports, facts, Optional.of(reported), checkOutput);
     }
 
     /// Reports the process of a task that is still starting: services that depend on its start wait for this.
     LocalTask withProcessStatus(Instant now) {
-        boolean isUntold = status.filter(last -> last.state() == TaskState.STARTING && !last.hasProcess() && pid > 0)
+        boolean isPidUnreported = status.filter(last -> last.state() == TaskState.STARTING && !last.hasProcess() && pid > 0)
                 .isPresent();
-        return (isUntold
+        return (isPidUnreported
                         ? new LocalTask(order, phase, containerId, pid, ports, facts, Optional.empty(), checkOutput)
                         : this)
                 .withStatus(now, TaskState.STARTING, "starting", "", 0);
@@ -132,10 +132,10 @@ record LocalTask(
 
     /// A program that hangs uses its whole grace period, and must not count as ready meanwhile.
     LocalTask withUnhealthyStatus() {
-        Optional<TaskStatus> told = status.map(last -> last.state() == TaskState.RUNNING
+        Optional<TaskStatus> reported = status.map(last -> last.state() == TaskState.RUNNING
                 ? last.withError(TaskStatus.Reason.OTHER, "unhealthy: it is being stopped")
                 : last);
-        return new LocalTask(order, phase, containerId, pid, ports, facts, told, checkOutput);
+        return new LocalTask(order, phase, containerId, pid, ports, facts, reported, checkOutput);
     }
 
     /// Says why a task is still starting. It is no error, at which clients would give up, and keeps its time.

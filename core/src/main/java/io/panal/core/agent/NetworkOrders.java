@@ -117,9 +117,9 @@ public record NetworkOrders(
             named = List.copyOf(named);
         }
 
-        Overlay withPeersAndServices(List<Peer> others, List<BalancedService> balanced) {
+        Overlay withPeersAndServices(List<Peer> newPeers, List<BalancedService> newServices) {
             return new Overlay(
-                    id, name, vxlanId, subnets, mtu, ingress, internal, sealing, nodeCidr, others, balanced, named);
+                    id, name, vxlanId, subnets, mtu, ingress, internal, sealing, nodeCidr, newPeers, newServices, named);
         }
     }
 

@@ -24,14 +24,14 @@ import java.util.function.Predicate;
 public final class NodeLeases {
     private final NavigableMap<Id<Task>, Lease> leases = new TreeMap<>();
     /// The tasks that the last orders fence, with their desired states.
-    private final NavigableMap<Id<Task>, TaskState> ordered = new TreeMap<>();
+    private final NavigableMap<Id<Task>, TaskState> fencedTasks = new TreeMap<>();
     /// Tasks that have had a lease, and must never start.
-    private final NavigableSet<Id<Task>> over = new TreeSet<>();
+    private final NavigableSet<Id<Task>> endedTasks = new TreeSet<>();
 
     /// When the daemon began to stop in order.
     private Optional<Duration> stoppingSince = Optional.empty();
 
-    private boolean hasLastGrant;
+    private boolean hasShutdownGrant;
 
     /// @param fence the number of the task's fence
     /// @param isGranted whether the leader has granted it to this daemon; only then may the task start
@@ -61,19 +61,19 @@ public final class NodeLeases {
     ///
     /// @return whether a request should follow at once
     public boolean onOrders(List<Assignment> orders, Duration now) {
-        boolean isNews = false;
-        ordered.clear();
+        boolean needsRequest = false;
+        fencedTasks.clear();
         for (Assignment order : orders) {
-            if (order.fence() > 0 && !over.contains(order.task())) {
-                ordered.put(order.task(), order.desired());
+            if (order.fence() > 0 && !endedTasks.contains(order.task())) {
+                fencedTasks.put(order.task(), order.desired());
                 Lease known = leases.getOrDefault(order.task(), new Lease(0, now.plus(Fences.LEASE), false));
-                isNews |= order.fence() > known.fence() || !known.isGranted();
+                needsRequest |= order.fence() > known.fence() || !known.isGranted();
                 leases.put(
                         order.task(),
                         new Lease(Math.max(order.fence(), known.fence()), known.end(), known.isGranted()));
             }
         }
-        return isNews;
+        return needsRequest;
     }
 
     /// @param isGuarded whether the host is sure to end a task with its lease
@@ -96,11 +96,11 @@ public final class NodeLeases {
 
     /// Returns whether the leader has responded to a request after [#beginStop], or no task needs a lease.
     public boolean isReadyToStop() {
-        return hasLastGrant || leases.isEmpty();
+        return hasShutdownGrant || leases.isEmpty();
     }
 
     public void onGrant(LeaseGrant grant) {
-        hasLastGrant |= stoppingSince
+        hasShutdownGrant |= stoppingSince
                 .filter(since -> !grant.extended().isEmpty() || since.compareTo(grant.sentAt()) < 0)
                 .isPresent();
         for (Id<Task> task : grant.renewed()) {
@@ -119,25 +119,25 @@ public final class NodeLeases {
     /// Whether a task whose start has begun may go on. Its fence may have come meanwhile, and have no grant yet.
     public boolean mayContinueStart(Id<Task> task, Duration now) {
         Lease lease = leases.get(task);
-        return lease == null ? !over.contains(task) : !lease.isExpired(now);
+        return lease == null ? !endedTasks.contains(task) : !lease.isExpired(now);
     }
 
     public Permission startPermission(Id<Task> task, Duration now) {
         Lease lease = leases.get(task);
         if (lease == null) {
-            return over.contains(task) ? Permission.REFUSED : Permission.GIVEN;
+            return endedTasks.contains(task) ? Permission.REFUSED : Permission.GIVEN;
         }
         if (lease.isGranted() && !lease.isExpired(now)) {
             return Permission.GIVEN;
         }
-        boolean mayCome = ordered.containsKey(task) ? ordered.get(task) == TaskState.RUNNING : !lease.isExpired(now);
-        return mayCome ? Permission.AWAITED : Permission.REFUSED;
+        boolean isGrantPossible = fencedTasks.containsKey(task) ? fencedTasks.get(task) == TaskState.RUNNING : !lease.isExpired(now);
+        return isGrantPossible ? Permission.AWAITED : Permission.REFUSED;
     }
 
     /// The tasks whose leases have ended, and which the leader no longer fences.
     public List<Id<Task>> findAbandonedTasks(Duration now) {
         return leases.entrySet().stream()
-                .filter(lease -> lease.getValue().isExpired(now) && !ordered.containsKey(lease.getKey()))
+                .filter(lease -> lease.getValue().isExpired(now) && !fencedTasks.containsKey(lease.getKey()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -145,13 +145,13 @@ public final class NodeLeases {
     /// The task has no process any more.
     public void onTaskExited(Id<Task> task) {
         if (leases.remove(task) != null) {
-            over.add(task);
+            endedTasks.add(task);
         }
     }
 
     /// Nothing of the task is left on the host.
     public void onTaskRemoved(Id<Task> task) {
         leases.remove(task);
-        over.remove(task);
+        endedTasks.remove(task);
     }
 }

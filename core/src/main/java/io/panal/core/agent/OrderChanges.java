@@ -71,12 +71,12 @@ public record OrderChanges(
                     backends);
         }
 
-        private static Optional<BalancedService> find(BalancedService service, Overlay in) {
-            if (in.services() instanceof SharedList<?, BalancedService> shared) {
+        private static Optional<BalancedService> find(BalancedService service, Overlay overlay) {
+            if (overlay.services() instanceof SharedList<?, BalancedService> shared) {
                 return shared.find(service.id().value());
             }
-            int at = Collections.binarySearch(in.services(), service, Comparator.comparing(BalancedService::id));
-            return at < 0 ? Optional.empty() : Optional.of(in.services().get(at));
+            int at = Collections.binarySearch(overlay.services(), service, Comparator.comparing(BalancedService::id));
+            return at < 0 ? Optional.empty() : Optional.of(overlay.services().get(at));
         }
 
         private List<BalancedService> applyToServices(Overlay before) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// So two versions are compared without reading most of their elements. The result of the last comparison is kept,
 /// because a thousand nodes ask for the same one.
 public final class PagedList<T> {
-    private static final int PAGE = 64;
+    private static final int PAGE_SIZE = 64;
 
     /// An element that differs between two versions; an empty side does not have its key.
     record Change<T>(Optional<T> before, Optional<T> after) {}
@@ -27,7 +27,7 @@ public final class PagedList<T> {
     private final List<List<T>> pages;
 
     private final Object version = new Object();
-    private Comparison<T> last = new Comparison<>(version, List.of());
+    private Comparison<T> lastComparison = new Comparison<>(version, List.of());
 
     private PagedList(Function<T, String> key, List<List<T>> pages) {
         this.key = key;
@@ -98,7 +98,7 @@ public final class PagedList<T> {
 
     private static <T> void splitIntoPages(List<T> elements, List<List<T>> into) {
         for (int from = 0; from < elements.size(); ) {
-            int to = elements.size() - from < 2 * PAGE ? elements.size() : from + PAGE;
+            int to = elements.size() - from < 2 * PAGE_SIZE ? elements.size() : from + PAGE_SIZE;
             into.add(List.copyOf(elements.subList(from, to)));
             from = to;
         }
@@ -109,10 +109,10 @@ public final class PagedList<T> {
         if (previous.version.equals(version)) {
             return List.of();
         }
-        if (!previous.version.equals(last.version())) {
-            last = new Comparison<>(previous.version, diffPages(previous));
+        if (!previous.version.equals(lastComparison.version())) {
+            lastComparison = new Comparison<>(previous.version, diffPages(previous));
         }
-        return last.changes();
+        return lastComparison.changes();
     }
 
     @SuppressWarnings("ReferenceEquality") // shared pages are the same object

@@ -19,10 +19,10 @@ import java.util.TreeSet;
 /// sent immediately. The end of a task does not wait for starting tasks, because clients may still be sent to the
 /// task that has ended.
 final class PendingReports {
-    private static final Duration STEP_LASTS = Duration.ofMillis(200);
-    private static final Duration SPACING = Duration.ofMillis(40);
-    private static final Duration SPACING_FOR_EACH = Duration.ofMillis(3);
-    private static final Duration LARGEST_SPACING = Duration.ofMillis(160);
+    private static final Duration TRANSIENT_STATE_DELAY = Duration.ofMillis(200);
+    private static final Duration INTERVAL_MIN = Duration.ofMillis(40);
+    private static final Duration INTERVAL_PER_STARTING_TASK = Duration.ofMillis(3);
+    private static final Duration INTERVAL_MAX = Duration.ofMillis(160);
 
     /// @param urgent whether to use the shortest interval, regardless of starting tasks
     private record Due(Instant at, boolean urgent) {
@@ -31,19 +31,19 @@ final class PendingReports {
         }
     }
 
-    private final TreeMap<Id<Task>, Due> untold = new TreeMap<>();
-    private final TreeSet<Id<Task>> onTheirWay = new TreeSet<>();
-    private Instant lastTold = Instant.EPOCH;
+    private final TreeMap<Id<Task>, Due> unreported = new TreeMap<>();
+    private final TreeSet<Id<Task>> startingTasks = new TreeSet<>();
+    private Instant lastReportAt = Instant.EPOCH;
 
     void add(Id<Task> task, TaskStatus status) {
-        boolean step = isTransient(status.state());
-        if (step) {
-            onTheirWay.add(task);
+        boolean isTransient = isTransient(status.state());
+        if (isTransient) {
+            startingTasks.add(task);
         } else {
-            onTheirWay.remove(task);
+            startingTasks.remove(task);
         }
-        Instant at = step ? status.timestamp().plus(STEP_LASTS) : status.timestamp();
-        untold.merge(task, new Due(at, status.state().isTerminal()), Due::merge);
+        Instant at = isTransient ? status.timestamp().plus(TRANSIENT_STATE_DELAY) : status.timestamp();
+        unreported.merge(task, new Due(at, status.state().isTerminal()), Due::merge);
     }
 
     private static boolean isTransient(TaskState state) {
@@ -51,50 +51,50 @@ final class PendingReports {
     }
 
     void remove(Id<Task> task) {
-        untold.remove(task);
-        onTheirWay.remove(task);
+        unreported.remove(task);
+        startingTasks.remove(task);
     }
 
     /// Forgets everything, for a new session.
     void clear() {
-        untold.clear();
-        onTheirWay.clear();
-        lastTold = Instant.EPOCH;
+        unreported.clear();
+        startingTasks.clear();
+        lastReportAt = Instant.EPOCH;
     }
 
     /// Adjusts all times after a jump of the agent's time.
     void onClockJump(Duration by) {
-        untold.replaceAll((_, due) -> new Due(due.at().plus(by), due.urgent()));
-        lastTold = lastTold.plus(by);
+        unreported.replaceAll((_, due) -> new Due(due.at().plus(by), due.urgent()));
+        lastReportAt = lastReportAt.plus(by);
     }
 
     /// When [#takeDue] will return something; empty if there is nothing to report.
     Optional<Instant> dueAt() {
-        return untold.values().stream().map(this::earliestSendTime).min(Instant::compareTo);
+        return unreported.values().stream().map(this::earliestSendTime).min(Instant::compareTo);
     }
 
     private Instant earliestSendTime(Due due) {
-        Instant spaced = lastTold.plus(due.urgent() ? SPACING : batchInterval());
+        Instant spaced = lastReportAt.plus(due.urgent() ? INTERVAL_MIN : batchInterval());
         return due.at().isBefore(spaced) ? spaced : due.at();
     }
 
     private Duration batchInterval() {
-        Duration desired = SPACING_FOR_EACH.multipliedBy(onTheirWay.size());
-        Duration most = desired.compareTo(LARGEST_SPACING) < 0 ? desired : LARGEST_SPACING;
-        return most.compareTo(SPACING) < 0 ? SPACING : most;
+        Duration desired = INTERVAL_PER_STARTING_TASK.multipliedBy(startingTasks.size());
+        Duration most = desired.compareTo(INTERVAL_MAX) < 0 ? desired : INTERVAL_MAX;
+        return most.compareTo(INTERVAL_MIN) < 0 ? INTERVAL_MIN : most;
     }
 
     /// The tasks to report now.
     List<Id<Task>> takeDue(Instant now) {
-        if (untold.values().stream().allMatch(due -> earliestSendTime(due).isAfter(now))) {
+        if (unreported.values().stream().allMatch(due -> earliestSendTime(due).isAfter(now))) {
             return List.of();
         }
-        List<Id<Task>> taken = untold.entrySet().stream()
-                .filter(each -> !each.getValue().at().isAfter(now))
+        List<Id<Task>> taken = unreported.entrySet().stream()
+                .filter(entry -> !entry.getValue().at().isAfter(now))
                 .map(Map.Entry::getKey)
                 .toList();
-        taken.forEach(untold::remove);
-        lastTold = now;
+        taken.forEach(unreported::remove);
+        lastReportAt = now;
         return taken;
     }
 }

@@ -44,12 +44,12 @@ public record Report(Id<Task> task, TaskStatus status) {
                 .map(status::withContainer)
                 .orElse(status);
         if (status.pull().isPresent()) {
-            TaskStatus.Pull said = status.pull().get();
-            var cut = new TaskStatus.Pull(
-                    Printable.lines(said.id(), MESSAGE_CHARACTERS_MAX),
-                    Printable.lines(said.error(), ERROR_CHARACTERS_MAX));
+            TaskStatus.Pull reportedPull = status.pull().get();
+            var truncated = new TaskStatus.Pull(
+                    Printable.lines(reportedPull.id(), MESSAGE_CHARACTERS_MAX),
+                    Printable.lines(reportedPull.error(), ERROR_CHARACTERS_MAX));
             // Only the leader records a failed pull as a task.
-            status = status.withPull(status.isFailedPull() ? Optional.empty() : Optional.of(cut));
+            status = status.withPull(status.isFailedPull() ? Optional.empty() : Optional.of(truncated));
         }
     }
 

@@ -14,14 +14,14 @@ import java.util.function.Function;
 /// @param <S> the shared elements
 public final class SharedList<S, T> extends AbstractList<T> {
     private final PagedList<S> pages;
-    private final Function<S, Optional<T>> part;
-    private Optional<List<T>> all = Optional.empty();
+    private final Function<S, Optional<T>> projection;
+    private Optional<List<T>> materialized = Optional.empty();
 
-    /// @param part gives the node's element, which has the same key, or none. Only lists whose functions are equal
-    ///     compare quickly
-    public SharedList(PagedList<S> pages, Function<S, Optional<T>> part) {
+    /// @param projection gives the node's element, which has the same key, or none. Only lists whose functions are
+    /// equal compare quickly
+    public SharedList(PagedList<S> pages, Function<S, Optional<T>> projection) {
         this.pages = pages;
-        this.part = part;
+        this.projection = projection;
     }
 
     /// As [List#copyOf], but keeps a list of this class.
@@ -30,15 +30,15 @@ public final class SharedList<S, T> extends AbstractList<T> {
     }
 
     private List<T> materialize() {
-        if (all.isEmpty()) {
-            all = Optional.of(
-                    pages.stream().flatMap(each -> part.apply(each).stream()).toList());
+        if (materialized.isEmpty()) {
+            materialized = Optional.of(
+                    pages.stream().flatMap(element -> projection.apply(element).stream()).toList());
         }
-        return all.get();
+        return materialized.get();
     }
 
     Optional<T> find(String key) {
-        return pages.find(key).flatMap(part);
+        return pages.find(key).flatMap(projection);
     }
 
     @Override
@@ -53,7 +53,7 @@ public final class SharedList<S, T> extends AbstractList<T> {
 
     @SuppressWarnings("unchecked") // equal functions take the same elements
     private Optional<PagedList<S>> pagesOf(Object other) {
-        return other instanceof SharedList<?, ?> list && list.part.equals(part)
+        return other instanceof SharedList<?, ?> list && list.projection.equals(projection)
                 ? Optional.of((PagedList<S>) list.pages)
                 : Optional.empty();
     }
@@ -64,8 +64,8 @@ public final class SharedList<S, T> extends AbstractList<T> {
             List<T> put = new ArrayList<>();
             List<K> gone = new ArrayList<>();
             for (PagedList.Change<S> change : pages.changesSince(known)) {
-                Optional<T> before = change.before().flatMap(part);
-                Optional<T> after = change.after().flatMap(part);
+                Optional<T> before = change.before().flatMap(projection);
+                Optional<T> after = change.after().flatMap(projection);
                 if (after.isEmpty()) {
                     before.map(key).ifPresent(gone::add);
                 } else if (!after.equals(before)) {
@@ -83,7 +83,7 @@ public final class SharedList<S, T> extends AbstractList<T> {
             return materialize().equals(other);
         }
         for (PagedList.Change<S> change : pages.changesSince(known.get())) {
-            if (!change.before().flatMap(part).equals(change.after().flatMap(part))) {
+            if (!change.before().flatMap(projection).equals(change.after().flatMap(projection))) {
                 return false;
             }
         }

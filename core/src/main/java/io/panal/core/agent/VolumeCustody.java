@@ -40,52 +40,52 @@ public final class VolumeCustody {
         NOTHING
     }
 
-    public static Step next(VolumeOrder order, LocalState held) {
-        boolean isOld = held.epoch() > 0 && held.epoch() < order.epoch();
+    public static Step next(VolumeOrder order, LocalState local) {
+        boolean isOld = local.epoch() > 0 && local.epoch() < order.epoch();
         return switch (order.role()) {
-            case VolumeOrder.Own ownership -> nextAsOwner(ownership, order.epoch(), held);
+            case VolumeOrder.Own ownership -> nextAsOwner(ownership, order.epoch(), local);
             case VolumeOrder.Hold _ -> {
                 if (!isOld) {
-                    yield held.epoch() == 0 ? Step.RELEASED : Step.NOTHING;
+                    yield local.epoch() == 0 ? Step.RELEASED : Step.NOTHING;
                 }
-                if (held.hasVanished()) {
+                if (local.hasVanished()) {
                     yield Step.MISSING;
                 }
-                yield held.isFrozen() ? Step.KEPT : Step.FREEZE;
+                yield local.isFrozen() ? Step.KEPT : Step.FREEZE;
             }
             case VolumeOrder.Release _ -> isOld ? Step.SET_ASIDE : Step.RELEASED;
             case VolumeOrder.Receive _, VolumeOrder.KeepStandby _, VolumeOrder.DeleteStandby _ -> Step.NOTHING;
         };
     }
 
-    private static Step nextAsOwner(VolumeOrder.Own ownership, long epoch, LocalState held) {
+    private static Step nextAsOwner(VolumeOrder.Own ownership, long epoch, LocalState local) {
         if (ownership.state() == Volume.State.REMOVING) {
-            return held.epoch() > 0 ? Step.DELETE : Step.GONE;
+            return local.epoch() > 0 ? Step.DELETE : Step.GONE;
         }
-        if (held.epoch() >= epoch && held.hasVanished()) {
+        if (local.epoch() >= epoch && local.hasVanished()) {
             return Step.MISSING;
         }
-        if (held.epoch() >= epoch) {
+        if (local.epoch() >= epoch) {
             boolean isLast = ownership.send().filter(VolumeOrder.Send::isLast).isPresent();
-            return isLast == held.isFrozen() ? Step.KEPT : isLast ? Step.FREEZE : Step.THAW;
+            return isLast == local.isFrozen() ? Step.KEPT : isLast ? Step.FREEZE : Step.THAW;
         }
-        if (held.wasRemoved()) {
+        if (local.wasRemoved()) {
             return Step.GONE;
         }
         if (ownership.arrival().equals(Volume.Ownership.FAILBACK)) {
-            return held.epoch() > 0 && !held.hasVanished() ? Step.CLAIM : Step.MISSING;
+            return local.epoch() > 0 && !local.hasVanished() ? Step.CLAIM : Step.MISSING;
         }
-        if (held.hasArrival()) {
-            return held.content() == Volume.Content.NOTHING ? Step.INSTALL : Step.SET_ASIDE;
+        if (local.hasArrival()) {
+            return local.content() == Volume.Content.NOTHING ? Step.INSTALL : Step.SET_ASIDE;
         }
         if (ownership.state() != Volume.State.EXPECTED || !ownership.arrival().isEmpty()) {
             return Step.MISSING;
         }
-        if (held.content() == Volume.Content.SHARED) {
+        if (local.content() == Volume.Content.SHARED) {
             return Step.GONE;
         }
         // Nobody owned the epoch before a pin. A copy of it has arrived after the backup from which the swarm was
         // restored, so it is newer than the data that was given up.
-        return held.epoch() > 0 && held.epoch() < epoch - 1 ? Step.SET_ASIDE : Step.CLAIM;
+        return local.epoch() > 0 && local.epoch() < epoch - 1 ? Step.SET_ASIDE : Step.CLAIM;
     }
 }

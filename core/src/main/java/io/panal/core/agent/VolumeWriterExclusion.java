@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 final class VolumeWriterExclusion {
     private VolumeWriterExclusion() {}
 
-    static boolean mustWait(Assignment order, Collection<LocalTask> all) {
+    static boolean mustWait(Assignment order, Collection<LocalTask> localTasks) {
         return order.volumes().stream().anyMatch(Assignment.Claim::isWritable)
-                && all.stream().anyMatch(other -> other.hasProcess() && mustStopBefore(other.order(), order));
+                && localTasks.stream().anyMatch(other -> other.hasProcess() && mustStopBefore(other.order(), order));
     }
 
     /// Tasks of different services may share a volume while both are wanted.

@@ -49,16 +49,16 @@ public final class ApiJson {
         return node;
     }
 
-    /// @param defaults whether to replace missing values by their defaults
-    static ObjectNode service(View view, Service service, boolean defaults) {
+    /// @param insertDefaults whether to replace missing values by their defaults
+    static ObjectNode service(View view, Service service, boolean insertDefaults) {
         ObjectNode node = metadataJson(service);
-        node.set("Spec", defaults ? ServiceSpecJson.withDefaults(service.spec()) : Codec.JSON.tree(service.spec()));
+        node.set("Spec", insertDefaults ? ServiceSpecJson.withDefaults(service.spec()) : Codec.JSON.tree(service.spec()));
         service.previousSpec().ifPresent(spec -> node.set("PreviousSpec", Codec.JSON.tree(spec)));
         ObjectNode endpoint = (ObjectNode) Codec.JSON.tree(service.endpoint());
-        boolean isGivenNothing = service.endpoint().ports().isEmpty()
+        boolean isUnallocated = service.endpoint().ports().isEmpty()
                 && service.endpoint().virtualIps().isEmpty();
         // Docker shows the endpoint's spec only after it has allocated a port or address.
-        if (isGivenNothing || !endpoint.path("Spec").isObject()) {
+        if (isUnallocated || !endpoint.path("Spec").isObject()) {
             endpoint.putObject("Spec");
         }
         node.set("Endpoint", endpoint);
@@ -285,8 +285,8 @@ public final class ApiJson {
                     unknown.putObject("TLSInfo");
                     return unknown;
                 }));
-        if (node.path("Description") instanceof ObjectNode said) {
-            said.remove(List.of("HostSubnets", "HostAddresses"));
+        if (node.path("Description") instanceof ObjectNode description) {
+            description.remove(List.of("HostSubnets", "HostAddresses"));
         }
         node.set("Status", jsonWithoutField("Reason", stored.status()).without("StopAnnouncedAt"));
         addMembership(node, stored);
@@ -341,7 +341,7 @@ public final class ApiJson {
         Map<String, String> options = spec.ipam().map(Network.Ipam::options).orElse(Map.of());
         ipam.set("Options", options.isEmpty() ? JSON.nullNode() : Codec.JSON.tree(options));
         ArrayNode config = ipam.putArray("Config");
-        network.allocation().ifPresent(given -> given.subnets().forEach(subnet -> config.add(Codec.JSON.tree(subnet))));
+        network.allocation().ifPresent(allocation -> allocation.subnets().forEach(subnet -> config.add(Codec.JSON.tree(subnet))));
         node.put("Internal", spec.internal());
         node.put("Attachable", spec.attachable());
         node.put("Ingress", spec.ingress());
@@ -356,7 +356,7 @@ public final class ApiJson {
         }
         node.putObject("Containers");
         ObjectNode json = node.putObject("Options");
-        network.allocation().ifPresent(given -> json.put(VXLAN_OPTION, String.valueOf(given.vxlanId())));
+        network.allocation().ifPresent(allocation -> json.put(VXLAN_OPTION, String.valueOf(allocation.vxlanId())));
         spec.options().forEach(json::put);
         node.set("Labels", Codec.JSON.tree(spec.labels()));
         return node;

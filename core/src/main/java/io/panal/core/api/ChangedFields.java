@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 /// @param fields paths such as `TaskTemplate.ContainerSpec.Image`
 public record ChangedFields(String object, String stack, List<String> fields) {
     /// Users choose the keys of these, so a key is a value too.
-    private static final Pattern MAPS = Pattern.compile(".*(Labels|Options|Sysctls|DriverOpts|CredentialSpec)");
+    private static final Pattern USER_KEYED_MAPS = Pattern.compile(".*(Labels|Options|Sysctls|DriverOpts|CredentialSpec)");
 
     public static ChangedFields of(Command command, View view) {
         return switch (command) {
@@ -84,7 +84,7 @@ public record ChangedFields(String object, String stack, List<String> fields) {
         if (previous.equals(next)) {
             return;
         }
-        if ((previous.isObject() || next.isObject()) && !MAPS.matcher(path).matches()) {
+        if ((previous.isObject() || next.isObject()) && !USER_KEYED_MAPS.matcher(path).matches()) {
             Stream.concat(previous.propertyNames().stream(), next.propertyNames().stream())
                     .distinct()
                     .forEach(name -> collectChangedPaths(

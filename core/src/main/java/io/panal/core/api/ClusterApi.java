@@ -17,17 +17,17 @@ import java.util.stream.Stream;
 
 /// Answers requests about the cluster from its state, or converts them to commands for the leader.
 public final class ClusterApi {
-    private static final List<Operation> SERVED = Stream.of(Operation.values())
+    private static final List<Operation> CLUSTER_OPERATIONS = Stream.of(Operation.values())
             .filter(operation ->
                     operation.place() == Operation.Place.CLUSTER || operation.place() == Operation.Place.BOTH)
             .toList();
 
-    private final Supplier<String> freshName;
+    private final Supplier<String> idGenerator;
     private final KeyMaker keys;
 
-    /// @param freshName returns a new id: 25 characters of base 36 from an unpredictable source
-    public ClusterApi(Supplier<String> freshName, KeyMaker keys) {
-        this.freshName = freshName;
+    /// @param idGenerator returns a new id: 25 characters of base 36 from an unpredictable source
+    public ClusterApi(Supplier<String> idGenerator, KeyMaker keys) {
+        this.idGenerator = idGenerator;
         this.keys = keys;
     }
 
@@ -44,9 +44,9 @@ public final class ClusterApi {
 
     /// @param visibility the visibility of a user who is no administrator
     public ApiResult handle(ApiRequest request, View view, SwarmStanding standing, Optional<Visibility> visibility) {
-        String asked = request.method() + " " + request.path();
-        Optional<Operation> operation = SERVED.stream()
-                .filter(served -> served.match(asked).isPresent())
+        String requestLine = request.method() + " " + request.path();
+        Optional<Operation> operation = CLUSTER_OPERATIONS.stream()
+                .filter(served -> served.match(requestLine).isPresent())
                 .findFirst();
         if (operation.isEmpty() || !(standing instanceof SwarmStanding.Manager manager)) {
             return operation
@@ -58,8 +58,8 @@ public final class ClusterApi {
         try {
             return dispatch(
                     operation.get(),
-                    operation.get().match(asked).orElseThrow(),
-                    new RequestContext(request, view, manager, freshName, keys, visibility));
+                    operation.get().match(requestLine).orElseThrow(),
+                    new RequestContext(request, view, manager, idGenerator, keys, visibility));
         } catch (ApiRefusal refusal) {
             return refusal.response();
         } catch (Codec.Malformed malformed) {
@@ -67,88 +67,88 @@ public final class ClusterApi {
         }
     }
 
-    private ApiResult dispatch(Operation operation, String name, RequestContext ask) {
-        View view = ask.view();
-        Query query = ask.query();
+    private ApiResult dispatch(Operation operation, String name, RequestContext context) {
+        View view = context.view();
+        Query query = context.query();
         return switch (operation) {
-            case SWARM_INSPECT -> HttpResult.json(200, ApiJson.clusterWithTokens(SwarmCalls.requireCluster(ask)));
+            case SWARM_INSPECT -> HttpResult.json(200, ApiJson.clusterWithTokens(SwarmCalls.requireCluster(context)));
             case SWARM_UNLOCK_KEY ->
                 HttpResult.json(
                         200,
                         ApiJson.singleFieldObject(
-                                "UnlockKey", SwarmCalls.requireCluster(ask).unlockKey().orElse("")));
-            case SWARM_UPDATE -> SwarmCalls.update(ask);
-            case NODE_LIST -> NodeCalls.list(ask);
-            case NODE_INSPECT -> NodeCalls.inspect(ask, name);
-            case NODE_UPDATE -> NodeCalls.update(ask, name);
-            case NODE_REMOVE -> NodeCalls.remove(ask, name);
-            case NODE_WHAT_IF -> WhatIfCalls.forecast(ask, name);
-            case REBALANCE_BEGIN -> submitWithNoContent(new Command.RebalanceServices(RebalanceCalls.requestedServices(ask)));
-            case REBALANCE_PLAN -> RebalanceCalls.previewPlan(ask);
-            case REBALANCE_LIST -> RebalanceCalls.list(ask);
-            case USER_LIST -> UserCalls.list(ask);
-            case USER_CREATE -> UserCalls.create(ask, name);
-            case USER_INSPECT -> HttpResult.json(200, UserCalls.toJson(UserCalls.require(ask, name)));
-            case USER_UPDATE -> UserCalls.update(ask, name);
-            case USER_REMOVE -> UserCalls.remove(ask, name);
-            case SERVICE_LIST -> ServiceCalls.list(ask);
-            case SERVICE_CHECK -> ServiceCalls.check(ask);
-            case SERVICE_CREATE -> ServiceCalls.create(ask);
-            case SERVICE_INSPECT -> ServiceCalls.inspect(ask, name);
-            case SERVICE_UPDATE -> ServiceCalls.update(ask, name);
-            case SERVICE_REMOVE -> ServiceCalls.remove(ask, name);
-            case SERVICE_NODES -> ServiceNodeCalls.listNodeSuitability(ask, name);
-            case STACK_RELEASES -> StackCalls.listReleases(ask, name);
-            case STACK_ROLLBACK -> StackCalls.rollBack(ask, name);
-            case TASK_LIST -> TaskCalls.list(ask);
+                                "UnlockKey", SwarmCalls.requireCluster(context).unlockKey().orElse("")));
+            case SWARM_UPDATE -> SwarmCalls.update(context);
+            case NODE_LIST -> NodeCalls.list(context);
+            case NODE_INSPECT -> NodeCalls.inspect(context, name);
+            case NODE_UPDATE -> NodeCalls.update(context, name);
+            case NODE_REMOVE -> NodeCalls.remove(context, name);
+            case NODE_WHAT_IF -> WhatIfCalls.forecast(context, name);
+            case REBALANCE_BEGIN -> submitWithNoContent(new Command.RebalanceServices(RebalanceCalls.requestedServices(context)));
+            case REBALANCE_PLAN -> RebalanceCalls.previewPlan(context);
+            case REBALANCE_LIST -> RebalanceCalls.list(context);
+            case USER_LIST -> UserCalls.list(context);
+            case USER_CREATE -> UserCalls.create(context, name);
+            case USER_INSPECT -> HttpResult.json(200, UserCalls.toJson(UserCalls.require(context, name)));
+            case USER_UPDATE -> UserCalls.update(context, name);
+            case USER_REMOVE -> UserCalls.remove(context, name);
+            case SERVICE_LIST -> ServiceCalls.list(context);
+            case SERVICE_CHECK -> ServiceCalls.check(context);
+            case SERVICE_CREATE -> ServiceCalls.create(context);
+            case SERVICE_INSPECT -> ServiceCalls.inspect(context, name);
+            case SERVICE_UPDATE -> ServiceCalls.update(context, name);
+            case SERVICE_REMOVE -> ServiceCalls.remove(context, name);
+            case SERVICE_NODES -> ServiceNodeCalls.listNodeSuitability(context, name);
+            case STACK_RELEASES -> StackCalls.listReleases(context, name);
+            case STACK_ROLLBACK -> StackCalls.rollBack(context, name);
+            case TASK_LIST -> TaskCalls.list(context);
             case TASK_INSPECT -> HttpResult.json(200, ApiJson.task(view, Lookup.task(view, name)));
-            case SECRET_LIST -> SecretCalls.listSecrets(ask);
-            case SECRET_CREATE -> SecretCalls.createSecret(ask);
+            case SECRET_LIST -> SecretCalls.listSecrets(context);
+            case SECRET_CREATE -> SecretCalls.createSecret(context);
             case SECRET_INSPECT -> HttpResult.json(200, ApiJson.secret(Lookup.secret(view, name)));
-            case SECRET_UPDATE -> SecretCalls.updateSecret(ask, name);
+            case SECRET_UPDATE -> SecretCalls.updateSecret(context, name);
             case SECRET_REMOVE ->
                 submitWithNoContent(new Command.RemoveSecret(
                         Lookup.secretOrPruned(view, name).id(),
                         query.first("deployment").isPresent()));
-            case CONFIG_LIST -> SecretCalls.listConfigs(ask);
-            case CONFIG_CREATE -> SecretCalls.createConfig(ask);
+            case CONFIG_LIST -> SecretCalls.listConfigs(context);
+            case CONFIG_CREATE -> SecretCalls.createConfig(context);
             case CONFIG_INSPECT -> HttpResult.json(200, ApiJson.config(Lookup.config(view, name)));
-            case CONFIG_UPDATE -> SecretCalls.updateConfig(ask, name);
+            case CONFIG_UPDATE -> SecretCalls.updateConfig(context, name);
             case CONFIG_REMOVE ->
                 submitWithNoContent(new Command.RemoveConfig(
                         Lookup.configOrPruned(view, name).id(),
                         query.first("deployment").isPresent()));
-            case NETWORK_LIST -> ClusterNetworkCalls.list(ask);
-            case NETWORK_CREATE -> ClusterNetworkCalls.create(ask);
+            case NETWORK_LIST -> ClusterNetworkCalls.list(context);
+            case NETWORK_CREATE -> ClusterNetworkCalls.create(context);
             case NETWORK_INSPECT -> HttpResult.json(200, ApiJson.network(Lookup.network(view, name)));
             case NETWORK_REMOVE ->
                 submitWithNoContent(
                         new Command.RemoveNetwork(Lookup.network(view, name).id()));
-            case VOLUME_LIST -> PinnedVolumeCalls.list(ask);
+            case VOLUME_LIST -> PinnedVolumeCalls.list(context);
             case VOLUME_INSPECT -> PinnedVolumeCalls.inspect(view, name);
             case VOLUME_REMOVE -> PinnedVolumeCalls.submit(name, new VolumeRequest.Remove());
             case VOLUME_MOVE ->
                 PinnedVolumeCalls.submit(
                         name,
                         new VolumeRequest.Move(
-                                freshName.get(),
+                                idGenerator.get(),
                                 Lookup.node(view, query.text("node")).id(),
                                 query.isSet("force")));
             case VOLUME_BACKUP ->
                 PinnedVolumeCalls.submit(
                         name,
-                        new VolumeRequest.BackUp(freshName.get(), query.text("repository"), query.isSet("acceptSize")));
+                        new VolumeRequest.BackUp(idGenerator.get(), query.text("repository"), query.isSet("acceptSize")));
             case VOLUME_VERIFY ->
                 PinnedVolumeCalls.submit(
                         name,
-                        new VolumeRequest.Verify(freshName.get(), query.text("repository"), query.text("command")));
+                        new VolumeRequest.Verify(idGenerator.get(), query.text("repository"), query.text("command")));
             case VOLUME_CANCEL -> PinnedVolumeCalls.submit(name, new VolumeRequest.Cancel());
             case VOLUME_TAKEOVER ->
                 PinnedVolumeCalls.submit(
-                        name, new VolumeRequest.TakeOver(freshName.get(), Bodies.parseVersion(ask.request(), "volume")));
+                        name, new VolumeRequest.TakeOver(idGenerator.get(), Bodies.parseVersion(context.request(), "volume")));
             case VOLUME_FORGET ->
-                PinnedVolumeCalls.submit(name, new VolumeRequest.Forget(Bodies.parseVersion(ask.request(), "volume")));
-            case DECISION_LIST -> DecisionCalls.list(ask);
+                PinnedVolumeCalls.submit(name, new VolumeRequest.Forget(Bodies.parseVersion(context.request(), "volume")));
+            case DECISION_LIST -> DecisionCalls.list(context);
             case ADDRESS_LIST ->
                 new ApiResult.StreamedList(AddressStatus.all(view).stream().map(Codec.JSON::tree));
             case ROUTE_LIST ->

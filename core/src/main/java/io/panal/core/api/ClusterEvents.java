@@ -96,11 +96,11 @@ public final class ClusterEvents {
     }
 
     private static ClusterEvent ofTask(String action, Task task, Batch batch, String stack) {
-        Map<String, String> told = new TreeMap<>();
-        told.put("service", task.serviceId().value());
-        told.put("state", task.status().state().word());
-        task.nodeId().ifPresent(node -> told.put("node", node.value()));
-        return new ClusterEvent(Kind.TASK.name(), action, task.id().value(), told, batch.at(), stack);
+        Map<String, String> attributes = new TreeMap<>();
+        attributes.put("service", task.serviceId().value());
+        attributes.put("state", task.status().state().word());
+        task.nodeId().ifPresent(node -> attributes.put("node", node.value()));
+        return new ClusterEvent(Kind.TASK.name(), action, task.id().value(), attributes, batch.at(), stack);
     }
 
     /// A network counts as removed when its user removes it, even if tasks are still stopping on it.
@@ -127,30 +127,30 @@ public final class ClusterEvents {
 
     /// The event's attributes; empty if there is no event.
     private static Optional<Map<String, String>> eventAttributes(Stored<?> object, Optional<Stored<?>> old) {
-        Map<String, String> told = new TreeMap<>();
+        Map<String, String> attributes = new TreeMap<>();
         switch (object) {
             case Cluster _, Revision _, Task _, Guest _, Certificate _, Issuer _, User _, UserAuthority _, Volume _ -> {
                 return Optional.empty();
             }
             case Node node -> {
-                told.put("name", node.hostname());
-                old.ifPresent(previous -> addChangeAttributes(told, (Node) previous, node));
+                attributes.put("name", node.hostname());
+                old.ifPresent(previous -> addChangeAttributes(attributes, (Node) previous, node));
             }
             case Service service -> {
-                told.put("name", service.spec().name());
-                old.ifPresent(previous -> addChangeAttributes(told, (Service) previous, service));
+                attributes.put("name", service.spec().name());
+                old.ifPresent(previous -> addChangeAttributes(attributes, (Service) previous, service));
             }
             case Network network -> {
                 if (old.filter(previous -> isUnchanged((Network) previous, network))
                         .isPresent()) {
                     return Optional.empty();
                 }
-                told.put("name", network.spec().name());
+                attributes.put("name", network.spec().name());
             }
-            case Secret secret -> told.put("name", secret.spec().name());
-            case Config config -> told.put("name", config.spec().name());
+            case Secret secret -> attributes.put("name", secret.spec().name());
+            case Config config -> attributes.put("name", config.spec().name());
         }
-        return Optional.of(told);
+        return Optional.of(attributes);
     }
 
     /// There is no event if only the network's keys have changed.
@@ -160,29 +160,29 @@ public final class ClusterEvents {
                 && old.departing() == network.departing();
     }
 
-    private static void addChangeAttributes(Map<String, String> told, Node old, Node node) {
-        addIfChanged(told, "state", old.status().state().word(), node.status().state().word());
+    private static void addChangeAttributes(Map<String, String> attributes, Node old, Node node) {
+        addIfChanged(attributes, "state", old.status().state().word(), node.status().state().word());
         addIfChanged(
-                told,
+                attributes,
                 "availability",
                 old.spec().availability().word(),
                 node.spec().availability().word());
-        addIfChanged(told, "role", old.spec().role().word(), node.spec().role().word());
+        addIfChanged(attributes, "role", old.spec().role().word(), node.spec().role().word());
     }
 
-    private static void addChangeAttributes(Map<String, String> told, Service old, Service service) {
-        addIfChanged(told, "replicas", replicas(old), replicas(service));
+    private static void addChangeAttributes(Map<String, String> attributes, Service old, Service service) {
+        addIfChanged(attributes, "replicas", replicas(old), replicas(service));
         if (service.spec().replicas() != old.spec().replicas()) {
             service.scaling()
                     .filter(scaling ->
                             scaling.baseVersion() > 0 && !scaling.steps().isEmpty())
                     .ifPresent(scaling ->
-                            told.put("reason", scaling.steps().getLast().reason()));
+                            attributes.put("reason", scaling.steps().getLast().reason()));
         }
-        addIfChanged(told, "image", image(old), image(service));
+        addIfChanged(attributes, "image", image(old), image(service));
         // If the next change of a service clears an update's status, this is not a new state of the update.
         if (service.updateStatus().isPresent()) {
-            addIfChanged(told, "updatestate", updateState(old), updateState(service));
+            addIfChanged(attributes, "updatestate", updateState(old), updateState(service));
         }
     }
 
@@ -200,13 +200,13 @@ public final class ClusterEvents {
         return service.updateStatus().map(status -> status.state().word()).orElse("");
     }
 
-    private static void addIfChanged(Map<String, String> told, String what, String old, String now) {
-        if (!old.equals(now)) {
-            if (!old.isEmpty()) {
-                told.put(what + ".old", old);
+    private static void addIfChanged(Map<String, String> attributes, String field, String oldValue, String newValue) {
+        if (!oldValue.equals(newValue)) {
+            if (!oldValue.isEmpty()) {
+                attributes.put(field + ".old", oldValue);
             }
-            if (!now.isEmpty()) {
-                told.put(what + ".new", now);
+            if (!newValue.isEmpty()) {
+                attributes.put(field + ".new", newValue);
             }
         }
     }

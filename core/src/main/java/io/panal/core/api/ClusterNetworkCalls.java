@@ -23,15 +23,15 @@ public final class ClusterNetworkCalls {
     private static final List<String> FILTERS =
             List.of("dangling", "driver", "id", "label", "name", "scope", "type", "idOrName");
     private static final List<String> TYPES = List.of("builtin", "custom");
-    private static final List<String> TRUE = List.of("true", "1");
-    private static final List<String> FALSE = List.of("false", "0");
+    private static final List<String> TRUE_VALUES = List.of("true", "1");
+    private static final List<String> FALSE_VALUES = List.of("false", "0");
 
     private ClusterNetworkCalls() {}
 
-    static ApiResult list(RequestContext ask) {
-        Filters filters = parseFilters(ask.query());
-        return new ApiResult.StreamedList(ask.view().networks().all().stream()
-                .filter(network -> isListed(network, ask.view(), filters))
+    static ApiResult list(RequestContext context) {
+        Filters filters = parseFilters(context.query());
+        return new ApiResult.StreamedList(context.view().networks().all().stream()
+                .filter(network -> isListed(network, context.view(), filters))
                 .map(ApiJson::network)
                 .filter(network -> matchesFilters(network, filters)));
     }
@@ -58,8 +58,8 @@ public final class ClusterNetworkCalls {
 
     /// Whether the filter `dangling` allows a network that is unused, or in use.
     public static boolean matchesDangling(Filters filters, boolean dangling) {
-        List<String> asked = filters.all("dangling");
-        return asked.isEmpty() || dangling == TRUE.contains(asked.getFirst());
+        List<String> filterValues = filters.all("dangling");
+        return filterValues.isEmpty() || dangling == TRUE_VALUES.contains(filterValues.getFirst());
     }
 
     /// The filters of `GET /networks`.
@@ -73,7 +73,7 @@ public final class ClusterNetworkCalls {
             }
         }
         List<String> dangling = filters.all("dangling");
-        if (dangling.size() > 1 || !dangling.stream().allMatch(word -> TRUE.contains(word) || FALSE.contains(word))) {
+        if (dangling.size() > 1 || !dangling.stream().allMatch(word -> TRUE_VALUES.contains(word) || FALSE_VALUES.contains(word))) {
             throw new ApiRefusal(
                     400, "invalid value for filter 'dangling', must be \"true\" (or \"1\"), or \"false\" (or \"0\")");
         }
@@ -117,14 +117,14 @@ public final class ClusterNetworkCalls {
         return keys.warnings(options);
     }
 
-    static ApiResult create(RequestContext ask) {
-        JsonShape.ValidatedBody body = Bodies.parseWithWarnings(ask.request(), CreateNetwork.class);
+    static ApiResult create(RequestContext context) {
+        JsonShape.ValidatedBody body = Bodies.parseWithWarnings(context.request(), CreateNetwork.class);
         ObjectNode tree = body.tree();
-        if (!isForSwarm(tree) && ask.visibility().isEmpty()) {
-            return ask.deferToHost();
+        if (!isForSwarm(tree) && context.visibility().isEmpty()) {
+            return context.deferToHost();
         }
         Network.NetworkSpec spec = Bodies.bind(tree, Network.NetworkSpec.class);
-        if (ask.view().networkNamed(spec.name()).isPresent()) {
+        if (context.view().networkNamed(spec.name()).isPresent()) {
             throw new ApiRefusal(409, "network with name %s already exists".formatted(spec.name()));
         }
         ServiceRules.checkName(spec.name());
@@ -132,7 +132,7 @@ public final class ClusterNetworkCalls {
         warnings.addAll(validateOptions(OptionKeys.OVERLAY, spec.options()));
         warnings.addAll(validateOptions(
                 OptionKeys.IPAM_OF_SWARM, spec.ipam().map(Network.Ipam::options).orElse(Map.of())));
-        var id = new Id<Network>(ask.freshName().get());
+        var id = new Id<Network>(context.freshName().get());
         return new Submit(new Command.CreateNetwork(id, spec), done -> {
             ObjectNode node = JsonNodeFactory.instance.objectNode();
             node.put("Id", done.id());

@@ -28,16 +28,16 @@ final class DecisionCalls {
 
     private DecisionCalls() {}
 
-    static ApiResult list(RequestContext ask) {
-        Instant since = parseTime(ask.query(), "since").orElse(Instant.MIN);
-        Instant until = parseTime(ask.query(), "until").orElse(Instant.MAX);
+    static ApiResult list(RequestContext context) {
+        Instant since = parseTime(context.query(), "since").orElse(Instant.MIN);
+        Instant until = parseTime(context.query(), "until").orElse(Instant.MAX);
         if (since.isAfter(until)) {
             throw new ApiRefusal(400, "`since` (%s) cannot be after `until` (%s)".formatted(since, until));
         }
-        int limit = parseLimit(ask.query());
+        int limit = parseLimit(context.query());
         Map<DecisionSummary.Category, Integer> counts = new EnumMap<>(DecisionSummary.Category.class);
         List<EventJson> newestFirst = new ArrayList<>();
-        for (DecisionEntry entry : selectVisible(ask).reversed()) {
+        for (DecisionEntry entry : selectVisible(context).reversed()) {
             boolean isInPeriod =
                     !entry.lastAt().isBefore(since) && !entry.firstAt().isAfter(until);
             if (isInPeriod && counts.merge(entry.summary().category(), 1, Integer::sum) <= limit) {
@@ -48,17 +48,17 @@ final class DecisionCalls {
     }
 
     /// Selects the entries of the requested stack, or of all. A hidden stack is refused like an unknown one.
-    private static List<DecisionEntry> selectVisible(RequestContext ask) {
-        String stack = ask.query().text("stack");
-        List<DecisionEntry> entries = ask.view().decisions().entries().stream()
+    private static List<DecisionEntry> selectVisible(RequestContext context) {
+        String stack = context.query().text("stack");
+        List<DecisionEntry> entries = context.view().decisions().entries().stream()
                 .filter(entry ->
                         stack.isEmpty() || entry.summary().subject().stack().equals(stack))
                 .flatMap(
-                        entry -> ask.visibility().map(user -> user.restrict(entry)).orElse(Optional.of(entry)).stream())
+                        entry -> context.visibility().map(user -> user.restrict(entry)).orElse(Optional.of(entry)).stream())
                 .toList();
         if (!stack.isEmpty()
                 && entries.isEmpty()
-                && ask.view().servicesOfStack(stack).stream().noneMatch(ask::isVisible)) {
+                && context.view().servicesOfStack(stack).stream().noneMatch(context::isVisible)) {
             throw new ApiRefusal(
                     404, "stack %s has no services and no events: `panal stack ls` lists the stacks".formatted(stack));
         }

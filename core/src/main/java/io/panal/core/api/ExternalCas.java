@@ -12,26 +12,26 @@ public final class ExternalCas {
     /// They share the time that a node waits for its certificate.
     private static final int SERVERS_MAX = 8;
 
-    private static final String BEGIN = "-----BEGIN";
+    private static final String PEM_BEGIN = "-----BEGIN";
 
     private ExternalCas() {}
 
     /// Returns the root certificate of a new swarm's external CA; empty if the swarm signs certificates itself.
-    public static Optional<String> initialRootCertificate(Cluster.ClusterSpec spec, SigningCa given) {
-        given.check(spec);
+    public static Optional<String> initialRootCertificate(Cluster.ClusterSpec spec, SigningCa signingCa) {
+        signingCa.check(spec);
         List<ExternalCa> externals = spec.caConfig().externalCas();
         if (externals.isEmpty()) {
             return Optional.empty();
         }
         validateEndpoints(externals);
         requireUnchangedExpiry(Cluster.ClusterSpec.DEFAULT, spec);
-        if (!given.key().isEmpty()) {
+        if (!signingCa.key().isEmpty()) {
             throw ApiRefusal.invalid(
                     "a new swarm takes a signing CA key or an external CA, not both: create it with the key, then run docker swarm update --external-ca ...");
         }
-        String root = given.certificate().isEmpty() ? externals.getFirst().caCert() : given.certificate();
+        String root = signingCa.certificate().isEmpty() ? externals.getFirst().caCert() : signingCa.certificate();
         Stream<String> named = externals.stream()
-                .map(external -> external.caCert().isEmpty() ? given.certificate() : external.caCert());
+                .map(external -> external.caCert().isEmpty() ? signingCa.certificate() : external.caCert());
         if (root.isBlank() || !named.allMatch(pem -> isSame(pem, root))) {
             throw ApiRefusal.invalid(
                     "a new swarm needs the root certificate of its external CA: give the same cacert=FILE in each --external-ca. Older docker clients do not send it; with these, create the swarm without --external-ca, then run docker swarm ca --rotate --ca-cert FILE --external-ca ...");
@@ -88,10 +88,10 @@ public final class ExternalCas {
 
     /// Clients send back the servers that they have read, so those of a cancelled rotation are no error.
     private static List<ExternalCa> assignRoots(
-            List<ExternalCa> asked, List<ExternalCa> previous, Cluster.RootCa authority) {
+            List<ExternalCa> requested, List<ExternalCa> previous, Cluster.RootCa ca) {
         var matched = new ArrayList<ExternalCa>();
-        for (ExternalCa external : asked) {
-            Optional<String> root = Stream.of(authority.signingRoot(), authority.caCertificate())
+        for (ExternalCa external : requested) {
+            Optional<String> root = Stream.of(ca.signingRoot(), ca.caCertificate())
                     .filter(known -> external.caCert().isEmpty() || isSame(external.caCert(), known))
                     .findFirst();
             if (root.isEmpty() && !previous.contains(external)) {
@@ -117,6 +117,6 @@ public final class ExternalCas {
 
     /// PEM files may begin with a description, and differ in their line ends.
     private static String normalizePem(String pem) {
-        return pem.substring(Math.max(0, pem.indexOf(BEGIN))).replaceAll("\\s", "");
+        return pem.substring(Math.max(0, pem.indexOf(PEM_BEGIN))).replaceAll("\\s", "");
     }
 }

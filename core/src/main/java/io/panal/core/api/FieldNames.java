@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Prepares a client's JSON for code that looks up fields by name, because clients write names in any case.
 public final class FieldNames {
-    private static final ObjectReader VALUES =
+    private static final ObjectReader SCALAR_READER =
             Codec.JSON.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     private FieldNames() {}
@@ -23,7 +23,7 @@ public final class FieldNames {
     ///
     /// @throws ApiRefusal 400 if a value exceeds the parser's limits
     public static JsonNode parse(String text) {
-        try (JsonParser parser = VALUES.createParser(text.getBytes(StandardCharsets.UTF_8))) {
+        try (JsonParser parser = SCALAR_READER.createParser(text.getBytes(StandardCharsets.UTF_8))) {
             parser.nextToken();
             return parseValue(parser);
         } catch (JacksonException malformed) {
@@ -40,7 +40,7 @@ public final class FieldNames {
             return list;
         }
         if (!parser.hasToken(JsonToken.START_OBJECT)) {
-            return VALUES.readTree(parser);
+            return SCALAR_READER.readTree(parser);
         }
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         for (String name = parser.nextName(); name != null; name = parser.nextName()) {

@@ -16,8 +16,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Reads requests for one host. Refuses what Docker honours and Panal does not; warns of what Docker passes over.
 public final class HostRequests {
-    private static final String HOST = "HostConfig";
-    private static final String NETWORKING = "NetworkingConfig";
+    private static final String HOST_CONFIG = "HostConfig";
+    private static final String NETWORKING_CONFIG = "NetworkingConfig";
     private static final String COMPOSE_PROJECT = "com.docker.compose.project";
 
     /// @param warnings warnings for the client, about ignored fields
@@ -44,14 +44,14 @@ public final class HostRequests {
         }
         JsonShape.ValidatedBody read = parseBody(text, CreateContainer.class);
         ObjectNode fitted = read.tree();
-        for (String part : List.of(HOST, NETWORKING)) {
+        for (String part : List.of(HOST_CONFIG, NETWORKING_CONFIG)) {
             if (!fitted.path(part).isObject()) {
                 fitted.putObject(part);
             }
         }
         if (fitted.path("NetworkDisabled").asBoolean(false)) {
-            fitted.withObjectProperty(HOST).put("NetworkMode", "none");
-            fitted.putObject(NETWORKING);
+            fitted.withObjectProperty(HOST_CONFIG).put("NetworkMode", "none");
+            fitted.putObject(NETWORKING_CONFIG);
         }
         List<String> warnings = new ArrayList<>(read.warnings());
         warnings.addAll(OlderVersions.warnings(fitted, minor));

@@ -45,13 +45,13 @@ public record InitSettings(String spec, Optional<Node.Availability> availability
     }
 
     /// Clients send a spec full of zeros if the user gave no options; only other values count.
-    private static void mergeNonZero(ObjectNode whole, ObjectNode asked) {
-        asked.properties().forEach(entry -> {
+    private static void mergeNonZero(ObjectNode target, ObjectNode requested) {
+        requested.properties().forEach(entry -> {
             JsonNode value = entry.getValue();
-            if (value instanceof ObjectNode inner && whole.path(entry.getKey()) instanceof ObjectNode previous) {
+            if (value instanceof ObjectNode inner && target.path(entry.getKey()) instanceof ObjectNode previous) {
                 mergeNonZero(previous, inner);
             } else if (!List.of("null", "0", "false", "\"\"", "[]").contains(value.toString())) {
-                whole.set(entry.getKey(), value);
+                target.set(entry.getKey(), value);
             }
         });
     }
@@ -71,8 +71,8 @@ public record InitSettings(String spec, Optional<Node.Availability> availability
         Node node = view.nodes().require(self);
         Node.NodeSpec spec = node.spec();
         availability
-                .filter(asked -> asked != spec.availability())
-                .map(asked -> new Node.NodeSpec(spec.name(), spec.labels(), spec.role(), asked))
+                .filter(requested -> requested != spec.availability())
+                .map(requested -> new Node.NodeSpec(spec.name(), spec.labels(), spec.role(), requested))
                 .ifPresent(next -> commands.add(
                         new Command.UpdateNode(self, node.meta().version().index(), next)));
         return commands;

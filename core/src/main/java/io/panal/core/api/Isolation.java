@@ -6,7 +6,7 @@ import java.util.List;
 
 /// Checks a service's isolation settings, and refuses those that no node supports.
 final class Isolation {
-    private static final int KILL_SCORE = 1000;
+    private static final int OOM_SCORE_ADJ_MAX = 1000;
 
     private Isolation() {}
 
@@ -15,7 +15,7 @@ final class Isolation {
             throw ApiRefusal.invalid(
                     "invalid isolation (%s): linux only supports 'default'".formatted(container.isolation()));
         }
-        if (Math.abs(container.oomScoreAdj()) > KILL_SCORE) {
+        if (Math.abs(container.oomScoreAdj()) > OOM_SCORE_ADJ_MAX) {
             throw ApiRefusal.invalid(
                     "Invalid value %d, range for oom score adj is [-1000, 1000]".formatted(container.oomScoreAdj()));
         }

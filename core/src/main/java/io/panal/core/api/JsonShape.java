@@ -173,8 +173,8 @@ final class JsonShape {
 
     private static void validateInteger(JsonNode tree, Class<?> type, FieldPosition place) {
         require(tree.isNumber(), tree, type, place);
-        boolean held = (type == int.class || type == Integer.class) ? tree.canConvertToInt() : tree.canConvertToLong();
-        if (!tree.isIntegralNumber() || !held || (place.unsigned() && tree.asLong() < 0)) {
+        boolean isInRange = (type == int.class || type == Integer.class) ? tree.canConvertToInt() : tree.canConvertToLong();
+        if (!tree.isIntegralNumber() || !isInRange || (place.unsigned() && tree.asLong() < 0)) {
             throw place.typeMismatchError("number " + tree.asString(), type);
         }
     }
@@ -227,9 +227,9 @@ final class JsonShape {
     private static JsonNode validateComponent(JsonNode tree, RecordComponent component, FieldPosition place) {
         boolean unsigned = component.isAnnotationPresent(Unsigned.class);
         JsonFormat form = component.getAccessor().getAnnotation(JsonFormat.class);
-        boolean isAloneToo = form != null && List.of(form.with()).contains(Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY);
+        boolean acceptsSingleValue = form != null && List.of(form.with()).contains(Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY);
         return validateValue(
-                isAloneToo && tree.isString()
+                acceptsSingleValue && tree.isString()
                         ? JsonNodeFactory.instance.arrayNode().add(tree)
                         : tree,
                 component.getGenericType(),
@@ -315,8 +315,8 @@ final class JsonShape {
     }
 
     private static String goName(Class<?> type) {
-        GoName given = type.getAnnotation(GoName.class);
+        GoName annotation = type.getAnnotation(GoName.class);
         boolean isOfHost = type.getName().startsWith(HostConfig.class.getPackageName());
-        return given != null ? given.value() : (isOfHost ? "container." : "swarm.") + type.getSimpleName();
+        return annotation != null ? annotation.value() : (isOfHost ? "container." : "swarm.") + type.getSimpleName();
     }
 }

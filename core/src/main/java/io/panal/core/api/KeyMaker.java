@@ -18,7 +18,7 @@ public interface KeyMaker {
     /// Has a trial certificate signed, so that the swarm never begins to depend on servers that do not work.
     ///
     /// @throws ApiRefusal if no server of the signing root returns a usable certificate
-    default void testExternalCas(Cluster.RootCa authority, List<ExternalCa> externals) {
+    default void testExternalCas(Cluster.RootCa ca, List<ExternalCa> externals) {
         throw ApiRefusal.invalid("a simulated swarm cannot reach an external CA");
     }
 

@@ -15,28 +15,28 @@ final class NodeCalls {
 
     private NodeCalls() {}
 
-    static ApiResult list(RequestContext ask) {
-        Filters filters = Filters.of(ask.query(), FILTERS);
+    static ApiResult list(RequestContext context) {
+        Filters filters = Filters.of(context.query(), FILTERS);
         validateFilterValues(filters, "role", List.of("manager", "worker"));
         validateFilterValues(filters, "membership", List.of("accepted", "pending"));
-        return new ApiResult.StreamedList(ask.view().nodes().all().stream()
+        return new ApiResult.StreamedList(context.view().nodes().all().stream()
                 .filter(node -> matchesFilters(node, filters))
-                .map(node -> ApiJson.node(node, ask.standing())));
+                .map(node -> ApiJson.node(node, context.standing())));
     }
 
     /// `HasMembers` tells a client that a drain may have to wait for a disruption budget.
-    static ApiResult inspect(RequestContext ask, String name) {
-        Node node = Lookup.node(ask.view(), name);
-        boolean hasMembers = ask.view().tasksOn(node.id()).stream()
-                .flatMap(task -> ask.view().services().find(task.serviceId()).stream())
-                .anyMatch(service -> service.spec().maxUnavailable().isPresent() && ask.isVisible(service));
-        var shown = ApiJson.node(node, ask.standing());
-        return ApiResult.HttpResult.json(200, hasMembers ? shown.put("HasMembers", true) : shown);
+    static ApiResult inspect(RequestContext context, String name) {
+        Node node = Lookup.node(context.view(), name);
+        boolean hasMembers = context.view().tasksOn(node.id()).stream()
+                .flatMap(task -> context.view().services().find(task.serviceId()).stream())
+                .anyMatch(service -> service.spec().maxUnavailable().isPresent() && context.isVisible(service));
+        var json = ApiJson.node(node, context.standing());
+        return ApiResult.HttpResult.json(200, hasMembers ? json.put("HasMembers", true) : json);
     }
 
-    private static void validateFilterValues(Filters filters, String key, List<String> words) {
+    private static void validateFilterValues(Filters filters, String key, List<String> allowedValues) {
         for (String value : filters.all(key)) {
-            if (!words.contains(value)) {
+            if (!allowedValues.contains(value)) {
                 throw new ApiRefusal(400, "Invalid %s filter: '%s'".formatted(key, value));
             }
         }
@@ -54,26 +54,26 @@ final class NodeCalls {
                 && filters.matchesExactly("membership", "accepted");
     }
 
-    static ApiResult update(RequestContext ask, String name) {
-        ObjectNode tree = Bodies.parseObject(ask.request(), Node.NodeSpec.class);
-        long version = Bodies.parseVersion(ask.request(), "node");
+    static ApiResult update(RequestContext context, String name) {
+        ObjectNode tree = Bodies.parseObject(context.request(), Node.NodeSpec.class);
+        long version = Bodies.parseVersion(context.request(), "node");
         normalizeEnumField(tree, "Role", List.of("worker", "manager"));
         normalizeEnumField(tree, "Availability", List.of("active", "pause", "drain"));
-        Node node = Lookup.node(ask.view(), name);
+        Node node = Lookup.node(context.view(), name);
         Node.NodeSpec spec = Bodies.bind(tree, Node.NodeSpec.class);
         return new Submit(new Command.UpdateNode(node.id(), version, spec), _ -> HttpResult.empty(200));
     }
 
-    private static void normalizeEnumField(ObjectNode tree, String key, List<String> words) {
-        String word = tree.path(key).asString("");
-        if (!words.contains(word.toLowerCase(Locale.ROOT))) {
-            throw new ApiRefusal(400, "invalid %s: \"%s\"".formatted(key, word));
+    private static void normalizeEnumField(ObjectNode tree, String key, List<String> allowedValues) {
+        String value = tree.path(key).asString("");
+        if (!allowedValues.contains(value.toLowerCase(Locale.ROOT))) {
+            throw new ApiRefusal(400, "invalid %s: \"%s\"".formatted(key, value));
         }
-        tree.put(key, word.toLowerCase(Locale.ROOT));
+        tree.put(key, value.toLowerCase(Locale.ROOT));
     }
 
-    static ApiResult remove(RequestContext ask, String name) {
-        Node node = Lookup.node(ask.view(), name);
-        return new Submit(new Command.RemoveNode(node.id(), ask.query().isSet("force")), _ -> HttpResult.empty(200));
+    static ApiResult remove(RequestContext context, String name) {
+        Node node = Lookup.node(context.view(), name);
+        return new Submit(new Command.RemoveNode(node.id(), context.query().isSet("force")), _ -> HttpResult.empty(200));
     }
 }

@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// Source: the observed behaviour of dockerd 28.5, which supports 1.24 to 1.51, and moby's `api/docs/CHANGELOG.md`
 /// for 1.52.
 final class OlderVersions {
-    private static final List<String> KINDS = List.of("Bind", "Volume", "Tmpfs");
+    private static final List<String> MOUNT_KINDS = List.of("Bind", "Volume", "Tmpfs");
 
     private OlderVersions() {}
 
@@ -114,7 +114,7 @@ final class OlderVersions {
 
     private static void adaptMount(ObjectNode mount, int minor) {
         String type = mount.path("Type").asString("");
-        for (String kind : KINDS) {
+        for (String kind : MOUNT_KINDS) {
             if (!kind.toLowerCase(Locale.ROOT).equals(type)
                     && mount.path(kind + "Options").isObject()) {
                 require(minor < 42, "%sOptions must not be specified on mount type \"%s\"".formatted(kind, type));
@@ -143,9 +143,9 @@ final class OlderVersions {
         }
     }
 
-    private static void require(boolean right, String otherwise) {
-        if (!right) {
-            throw new ApiRefusal(400, otherwise);
+    private static void require(boolean condition, String errorMessage) {
+        if (!condition) {
+            throw new ApiRefusal(400, errorMessage);
         }
     }
 }

@@ -64,21 +64,21 @@ public final class Parameters {
         if (type == boolean.class) {
             return JSON.booleanNode(query.isSet(name));
         }
-        String wrong = annotation == null || annotation.errorPrefix().isEmpty() ? "" : annotation.errorPrefix() + ": ";
+        String errorPrefix = annotation == null || annotation.errorPrefix().isEmpty() ? "" : annotation.errorPrefix() + ": ";
         if (type == long.class) {
-            return parseNumber(query.text(name), wrong);
+            return parseNumber(query.text(name), errorPrefix);
         }
         if (type instanceof ParameterizedType list && isRepeated(type, annotation)) {
             ArrayNode all = JSON.arrayNode();
             for (String text : query.all(name)) {
                 Type inner = list.getActualTypeArguments()[0];
                 if (!text.isEmpty()) {
-                    all.add(inner == String.class ? JSON.stringNode(text) : parseJson(text, inner, wrong));
+                    all.add(inner == String.class ? JSON.stringNode(text) : parseJson(text, inner, errorPrefix));
                 }
             }
             return all;
         }
-        return parseJson(query.text(name), type, wrong);
+        return parseJson(query.text(name), type, errorPrefix);
     }
 
     /// Lists of texts and platforms have a parameter for each element; other lists are one JSON document.
@@ -89,25 +89,25 @@ public final class Parameters {
                 && List.<Type>of(String.class, PlatformSpec.class).contains(list.getActualTypeArguments()[0]);
     }
 
-    private static JsonNode parseNumber(String text, String wrong) {
+    private static JsonNode parseNumber(String text, String errorPrefix) {
         try {
             return JSON.numberNode(Long.parseLong(text));
         } catch (NumberFormatException _) {
-            throw new ApiRefusal(400, "%sstrconv.ParseInt: parsing \"%s\": invalid syntax".formatted(wrong, text));
+            throw new ApiRefusal(400, "%sstrconv.ParseInt: parsing \"%s\": invalid syntax".formatted(errorPrefix, text));
         }
     }
 
-    private static JsonNode parseJson(String text, Type type, String wrong) {
-        Optional<String> mistake = SyntaxErrors.find(text);
-        if (mistake.isPresent()) {
-            throw new ApiRefusal(400, wrong + mistake.get());
+    private static JsonNode parseJson(String text, Type type, String errorPrefix) {
+        Optional<String> syntaxError = SyntaxErrors.find(text);
+        if (syntaxError.isPresent()) {
+            throw new ApiRefusal(400, errorPrefix + syntaxError.get());
         }
         try {
             return JsonShape.validate(Codec.JSON.parse(text.getBytes(StandardCharsets.UTF_8)), type);
         } catch (Codec.Malformed malformed) {
-            throw new ApiRefusal(400, wrong + malformed.getMessage());
+            throw new ApiRefusal(400, errorPrefix + malformed.getMessage());
         } catch (ApiRefusal misfit) {
-            throw new ApiRefusal(misfit.status(), wrong + misfit.message());
+            throw new ApiRefusal(misfit.status(), errorPrefix + misfit.message());
         }
     }
 

@@ -37,11 +37,11 @@ import tools.jackson.databind.node.ObjectNode;
 final class PinnedVolumeCalls {
     private PinnedVolumeCalls() {}
 
-    static ApiResult list(RequestContext ask) {
-        View view = ask.view();
+    static ApiResult list(RequestContext context) {
+        View view = context.view();
         Map<String, ObjectNode> standbys = new TreeMap<>();
         return new ApiResult.StreamedList(view.volumes().all().stream()
-                .filter(ask::isVisible)
+                .filter(context::isVisible)
                 .sorted(Comparator.comparing(Volume::name))
                 .map(volume -> toJson(volume, view, standbys)));
     }
@@ -128,9 +128,9 @@ final class PinnedVolumeCalls {
                         standbys.computeIfAbsent(group.volumes().getFirst().name(), _ -> describeStandby(group, view))
                                 .deepCopy()));
         volume.standbys().takeover().ifPresent(last -> {
-            ObjectNode takeover = ((ObjectNode) Codec.JSON.tree(last)).without("Loss");
-            last.loss().ifPresent(loss -> takeover.put("LossSeconds", loss.toSeconds()));
-            node.set("LastTakeover", takeover);
+            ObjectNode failover = ((ObjectNode) Codec.JSON.tree(last)).without("Loss");
+            last.loss().ifPresent(loss -> failover.put("LossSeconds", loss.toSeconds()));
+            node.set("LastTakeover", failover);
         });
         return node;
     }
@@ -202,7 +202,7 @@ final class PinnedVolumeCalls {
                 services.stream().map(service -> service.spec().name()).sorted().toList());
     }
 
-    private static ObjectNode toJson(Volume.Outcome outcome, String result) {
+    private static ObjectNode toJson(Volume.Outcome outcome, String resultField) {
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("ID", outcome.id())
@@ -211,7 +211,7 @@ final class PinnedVolumeCalls {
                 .put(
                         "IsNearlyEmpty",
                         outcome.size().filter(Volume.Size::isSuspiciouslySmall).isPresent())
-                .put(result, result.equals("Snapshot") ? "%.8s".formatted(outcome.result()) : outcome.result())
+                .put(resultField, resultField.equals("Snapshot") ? "%.8s".formatted(outcome.result()) : outcome.result())
                 .put("Warning", outcome.warning())
                 .set("At", Codec.JSON.tree(outcome.at()));
     }

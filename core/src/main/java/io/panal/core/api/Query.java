@@ -60,8 +60,8 @@ public record Query(Map<String, List<String>> parameters) {
     }
 
     /// Reads a flag with a default value.
-    public boolean isSet(String name, boolean otherwise) {
-        return parameters.containsKey(name) ? isSet(name) : otherwise;
+    public boolean isSet(String name, boolean defaultValue) {
+        return parameters.containsKey(name) ? isSet(name) : defaultValue;
     }
 
     /// Decodes percent escapes, which represent UTF-8 bytes.

@@ -24,23 +24,23 @@ import tools.jackson.databind.node.ObjectNode;
 final class RebalanceCalls {
     private RebalanceCalls() {}
 
-    static List<Id<Service>> requestedServices(RequestContext ask) {
-        return Stream.of(ask.query().text("services").split(","))
+    static List<Id<Service>> requestedServices(RequestContext context) {
+        return Stream.of(context.query().text("services").split(","))
                 .filter(name -> !name.isEmpty())
-                .map(name -> Lookup.service(ask.view(), name).id())
+                .map(name -> Lookup.service(context.view(), name).id())
                 .toList();
     }
 
-    static ApiResult list(RequestContext ask) {
-        List<Id<Service>> named = requestedServices(ask);
-        return new ApiResult.StreamedList(ask.view().services().all().stream()
-                .filter(service -> named.isEmpty() || named.contains(service.id()))
+    static ApiResult list(RequestContext context) {
+        List<Id<Service>> requested = requestedServices(context);
+        return new ApiResult.StreamedList(context.view().services().all().stream()
+                .filter(service -> requested.isEmpty() || requested.contains(service.id()))
                 .flatMap(service ->
-                        service.rebalance().map(rebalance -> progressJson(service, rebalance, ask.view())).stream()));
+                        service.rebalance().map(rebalance -> progressJson(service, rebalance, context.view())).stream()));
     }
 
-    static ApiResult previewPlan(RequestContext ask) {
-        return HttpResult.json(200, planJson(Rebalancer.propose(requestedServices(ask), ask.view()), ask.view()));
+    static ApiResult previewPlan(RequestContext context) {
+        return HttpResult.json(200, planJson(Rebalancer.propose(requestedServices(context), context.view()), context.view()));
     }
 
     private static ObjectNode planJson(Rebalancer.Proposal proposal, View view) {
@@ -80,27 +80,27 @@ final class RebalanceCalls {
         ArrayNode moves = node.putArray("Moves");
         List<BudgetWaits.Wait> waits = BudgetWaits.of(service, view);
         for (Rebalance.Move move : rebalance.moves()) {
-            Optional<Task> fresh = view.tasksIn(service.id(), move.slot(), "").stream()
+            Optional<Task> replacement = view.tasksIn(service.id(), move.slot(), "").stream()
                     .filter(rebalance::isCreatedSinceStart)
                     .max(Comparator.comparing(task -> task.meta().createdAt()));
-            String state = fresh.map(task -> moveState(task, move)).orElse(rebalance.isUnderWay() ? "waiting" : "stayed");
-            ObjectNode told = moveJson(service, move, view).put("State", state);
+            String state = replacement.map(task -> moveState(task, move)).orElse(rebalance.isUnderWay() ? "waiting" : "stayed");
+            ObjectNode entry = moveJson(service, move, view).put("State", state);
             waits.stream()
                     .filter(wait -> wait.task().id().equals(move.task()))
-                    .forEach(wait -> told.put("WaitsFor", wait.awaited().phrase()));
-            fresh.flatMap(Task::nodeId).ifPresent(actual -> told.put("To", hostname(actual, view)));
-            moves.add(told.put("Err", fresh.map(task -> task.status().err()).orElse("")));
+                    .forEach(wait -> entry.put("WaitsFor", wait.awaited().phrase()));
+            replacement.flatMap(Task::nodeId).ifPresent(actual -> entry.put("To", hostname(actual, view)));
+            moves.add(entry.put("Err", replacement.map(task -> task.status().err()).orElse("")));
         }
         return node;
     }
 
-    private static String moveState(Task fresh, Rebalance.Move move) {
-        if (!fresh.isLive()) {
+    private static String moveState(Task replacement, Rebalance.Move move) {
+        if (!replacement.isLive()) {
             return "failed";
         }
-        if (fresh.status().state() != TaskState.RUNNING) {
+        if (replacement.status().state() != TaskState.RUNNING) {
             return "starting";
         }
-        return fresh.nodeId().equals(Optional.of(move.from())) ? "stayed" : "moved";
+        return replacement.nodeId().equals(Optional.of(move.from())) ? "stayed" : "moved";
     }
 }

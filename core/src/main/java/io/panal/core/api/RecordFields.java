@@ -18,7 +18,7 @@ record RecordFields(Map<String, RecordComponent> components, Map<String, Ignored
     static final RecordFields NONE = new RecordFields(Map.of(), Map.of(), Map.of());
 
     /// Reflection on a record costs more than reading a body into it.
-    private static final ClassValue<RecordFields> KNOWN = new ClassValue<>() {
+    private static final ClassValue<RecordFields> CACHE = new ClassValue<>() {
         @Override
         protected RecordFields computeValue(Class<?> type) {
             var fields = new RecordFields(newCaseInsensitiveMap(), newCaseInsensitiveMap(), newCaseInsensitiveMap());
@@ -29,7 +29,7 @@ record RecordFields(Map<String, RecordComponent> components, Map<String, Ignored
 
     /// The result is shared; do not change its maps.
     static RecordFields of(Class<?> type) {
-        return KNOWN.get(type);
+        return CACHE.get(type);
     }
 
     private static <V> Map<String, V> newCaseInsensitiveMap() {
@@ -44,13 +44,13 @@ record RecordFields(Map<String, RecordComponent> components, Map<String, Ignored
                 components.put(Codec.nameOf(component), component);
             }
         }
-        for (Ignored each : type.getAnnotationsByType(Ignored.class)) {
-            for (String field : each.fields()) {
-                ignored.put(field, each);
+        for (Ignored annotation : type.getAnnotationsByType(Ignored.class)) {
+            for (String field : annotation.fields()) {
+                ignored.put(field, annotation);
             }
         }
-        for (Refused each : type.getAnnotationsByType(Refused.class)) {
-            refused.put(each.field(), each);
+        for (Refused annotation : type.getAnnotationsByType(Refused.class)) {
+            refused.put(annotation.field(), annotation);
         }
     }
 

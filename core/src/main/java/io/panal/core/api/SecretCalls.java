@@ -20,27 +20,27 @@ import java.util.stream.Stream;
 final class SecretCalls {
     private static final List<String> FILTERS = List.of("pruned", "id", "label", "name", "names");
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9-_.]{0,62}[a-zA-Z0-9])?");
-    private static final int SECRET_BYTES = 512_000;
-    private static final int CONFIG_BYTES = 1_024_000;
+    private static final int SECRET_BYTES_LIMIT = 512_000;
+    private static final int CONFIG_BYTES_LIMIT = 1_024_000;
 
     private SecretCalls() {}
 
-    static ApiResult listSecrets(RequestContext ask) {
-        Filters filters = Filters.of(ask.query(), FILTERS);
+    static ApiResult listSecrets(RequestContext context) {
+        Filters filters = Filters.of(context.query(), FILTERS);
         Stream<Secret> listed = filters.flag("pruned").orElse(false)
-                ? PrunedFile.all(Secret.class, ask.view())
-                : ask.view().secrets().all().stream();
-        return new ApiResult.StreamedList(listed.filter(secret -> ask.isVisible(secret)
+                ? PrunedFile.all(Secret.class, context.view())
+                : context.view().secrets().all().stream();
+        return new ApiResult.StreamedList(listed.filter(secret -> context.isVisible(secret)
                         && matchesFilters(secret.id(), secret.spec().name(), secret.spec().labels(), filters))
                 .map(ApiJson::secret));
     }
 
-    static ApiResult listConfigs(RequestContext ask) {
-        Filters filters = Filters.of(ask.query(), FILTERS);
+    static ApiResult listConfigs(RequestContext context) {
+        Filters filters = Filters.of(context.query(), FILTERS);
         Stream<Config> listed = filters.flag("pruned").orElse(false)
-                ? PrunedFile.all(Config.class, ask.view())
-                : ask.view().configs().all().stream();
-        return new ApiResult.StreamedList(listed.filter(config -> ask.isVisible(config)
+                ? PrunedFile.all(Config.class, context.view())
+                : context.view().configs().all().stream();
+        return new ApiResult.StreamedList(listed.filter(config -> context.isVisible(config)
                         && matchesFilters(config.id(), config.spec().name(), config.spec().labels(), filters))
                 .map(ApiJson::config));
     }
@@ -52,9 +52,9 @@ final class SecretCalls {
                 && filters.matchesLabels("label", labels);
     }
 
-    static ApiResult createSecret(RequestContext ask) {
+    static ApiResult createSecret(RequestContext context) {
         Secret.SecretSpec spec =
-                Bodies.bind(Bodies.parseObject(ask.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
+                Bodies.bind(Bodies.parseObject(context.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
         checkName(spec.name());
         int length = decodedLength(spec.data());
         if (spec.driver().isPresent() && length > 0) {
@@ -63,45 +63,45 @@ final class SecretCalls {
         if (spec.driver().isPresent()) {
             throw new ApiRefusal(501, "secret drivers are not supported: create the secret from a file");
         }
-        if (length == 0 || length >= SECRET_BYTES) {
+        if (length == 0 || length >= SECRET_BYTES_LIMIT) {
             throw ApiRefusal.invalid(
-                    "secret data must be larger than 0 and less than %d bytes".formatted(SECRET_BYTES));
+                    "secret data must be larger than 0 and less than %d bytes".formatted(SECRET_BYTES_LIMIT));
         }
         checkTemplate(spec.templating(), spec.data());
-        var id = new Id<Secret>(ask.freshName().get());
+        var id = new Id<Secret>(context.freshName().get());
         return new Submit(
                 new Command.CreateSecret(id, spec), done -> HttpResult.json(201, ApiJson.singleFieldObject("ID", done.id())));
     }
 
-    static ApiResult createConfig(RequestContext ask) {
+    static ApiResult createConfig(RequestContext context) {
         Config.ConfigSpec spec =
-                Bodies.bind(Bodies.parseObject(ask.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
+                Bodies.bind(Bodies.parseObject(context.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
         checkName(spec.name());
         int length = decodedLength(spec.data());
-        if (length == 0 || length >= CONFIG_BYTES) {
+        if (length == 0 || length >= CONFIG_BYTES_LIMIT) {
             throw ApiRefusal.invalid(
-                    "config data must be larger than 0 and less than %d bytes".formatted(CONFIG_BYTES));
+                    "config data must be larger than 0 and less than %d bytes".formatted(CONFIG_BYTES_LIMIT));
         }
         checkTemplate(spec.templating(), spec.data());
-        var id = new Id<Config>(ask.freshName().get());
+        var id = new Id<Config>(context.freshName().get());
         return new Submit(
                 new Command.CreateConfig(id, spec), done -> HttpResult.json(201, ApiJson.singleFieldObject("ID", done.id())));
     }
 
-    static ApiResult updateSecret(RequestContext ask, String name) {
+    static ApiResult updateSecret(RequestContext context, String name) {
         Secret.SecretSpec spec =
-                Bodies.bind(Bodies.parseObject(ask.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
-        long version = Bodies.parseVersion(ask.request(), "secret");
-        Secret secret = Lookup.secret(ask.view(), name);
+                Bodies.bind(Bodies.parseObject(context.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
+        long version = Bodies.parseVersion(context.request(), "secret");
+        Secret secret = Lookup.secret(context.view(), name);
         requireOnlyLabelChanges(secret.spec().name(), secret.spec().data(), spec.name(), spec.data());
         return new Submit(new Command.UpdateSecret(secret.id(), version, spec.labels()), _ -> HttpResult.empty(200));
     }
 
-    static ApiResult updateConfig(RequestContext ask, String name) {
+    static ApiResult updateConfig(RequestContext context, String name) {
         Config.ConfigSpec spec =
-                Bodies.bind(Bodies.parseObject(ask.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
-        long version = Bodies.parseVersion(ask.request(), "config");
-        Config config = Lookup.config(ask.view(), name);
+                Bodies.bind(Bodies.parseObject(context.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
+        long version = Bodies.parseVersion(context.request(), "config");
+        Config config = Lookup.config(context.view(), name);
         requireOnlyLabelChanges(config.spec().name(), config.spec().data(), spec.name(), spec.data());
         return new Submit(new Command.UpdateConfig(config.id(), version, spec.labels()), _ -> HttpResult.empty(200));
     }

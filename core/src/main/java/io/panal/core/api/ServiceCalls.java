@@ -30,16 +30,16 @@ final class ServiceCalls {
 
     private ServiceCalls() {}
 
-    static ApiResult list(RequestContext ask) {
-        Filters filters = Filters.of(ask.query(), FILTERS);
-        boolean defaults = ask.query().isSet("insertDefaults");
-        boolean status = ask.query().isSet("status");
-        return new ApiResult.StreamedList(ask.view().services().all().stream()
-                .filter(service -> ask.isVisible(service) && matchesFilters(service, filters))
+    static ApiResult list(RequestContext context) {
+        Filters filters = Filters.of(context.query(), FILTERS);
+        boolean defaults = context.query().isSet("insertDefaults");
+        boolean status = context.query().isSet("status");
+        return new ApiResult.StreamedList(context.view().services().all().stream()
+                .filter(service -> context.isVisible(service) && matchesFilters(service, filters))
                 .map(service -> {
-                    ObjectNode node = ApiJson.service(ask.view(), service, defaults);
+                    ObjectNode node = ApiJson.service(context.view(), service, defaults);
                     if (status) {
-                        node.set("ServiceStatus", ApiJson.serviceStatus(ask.view(), service));
+                        node.set("ServiceStatus", ApiJson.serviceStatus(context.view(), service));
                     }
                     return node;
                 }));
@@ -60,53 +60,53 @@ final class ServiceCalls {
                 && filters.matchesExactly("runtime", "container");
     }
 
-    static HttpResult inspect(RequestContext ask, String name) {
-        Service service = Lookup.service(ask.view(), name);
+    static HttpResult inspect(RequestContext context, String name) {
+        Service service = Lookup.service(context.view(), name);
         return HttpResult.json(
-                200, ApiJson.service(ask.view(), service, ask.query().isSet("insertDefaults")));
+                200, ApiJson.service(context.view(), service, context.query().isSet("insertDefaults")));
     }
 
     /// Tells a deployer beforehand what the leader would deny. The spec names only objects that exist.
-    static HttpResult check(RequestContext ask) {
+    static HttpResult check(RequestContext context) {
         ServiceSpec spec = ServiceSpecJson.read(
-                resolveNetworkIds(ask, Bodies.parseWithWarnings(ask.request(), ServiceSpec.class).tree()));
+                resolveNetworkIds(context, Bodies.parseWithWarnings(context.request(), ServiceSpec.class).tree()));
         ServiceRules.check(spec);
         var none = new UnclaimedVolumes();
-        return ask.visibility()
-                .map(visibility -> new Deployer(visibility.user(), ask.view()))
-                .flatMap(deployer -> ask.view()
+        return context.visibility()
+                .map(visibility -> new Deployer(visibility.user(), context.view()))
+                .flatMap(deployer -> context.view()
                         .serviceNamed(spec.name())
-                        .filter(ask::isVisible)
+                        .filter(context::isVisible)
                         .map(service -> deployer.refusalToChange(service, spec, none))
                         .orElseGet(() -> deployer.refusalToCreate(
-                                new Id<>(ask.freshName().get()), spec, none)))
+                                new Id<>(context.freshName().get()), spec, none)))
                 .map(reason -> HttpResult.error(403, reason))
                 .orElseGet(() -> HttpResult.json(200, Map.of()));
     }
 
-    static ApiResult create(RequestContext ask) {
-        JsonShape.ValidatedBody body = Bodies.parseWithWarnings(ask.request(), ServiceSpec.class);
-        ServiceSpec spec = ServiceSpecJson.read(resolveNetworkIds(ask, body.tree()));
+    static ApiResult create(RequestContext context) {
+        JsonShape.ValidatedBody body = Bodies.parseWithWarnings(context.request(), ServiceSpec.class);
+        ServiceSpec spec = ServiceSpecJson.read(resolveNetworkIds(context, body.tree()));
         ServiceRules.check(spec);
         List<String> warnings = warnings(body, spec, List.of());
-        var id = new Id<Service>(ask.freshName().get());
+        var id = new Id<Service>(context.freshName().get());
         return new Submit(
-                new Command.CreateService(id, spec, ask.request().registryAuth()).withDeployment(parseDeployment(ask)),
+                new Command.CreateService(id, spec, context.request().registryAuth()).withDeployment(parseDeployment(context)),
                 done -> creationResponse(done.id(), withLeaderWarnings(warnings, done)));
     }
 
     /// `panal stack deploy` names its run in `deployment`, and in `companions` and `neighbours` the file's services
     /// that share a volume with this one. For the stock client, the daemon fills in the first.
-    private static Deployment parseDeployment(RequestContext ask) {
+    private static Deployment parseDeployment(RequestContext context) {
         return new Deployment(
-                Printable.line(ask.query().text("deployment"), 64),
-                commaSeparatedParameter(ask, "companions"),
-                commaSeparatedParameter(ask, "neighbours"),
-                ask.query().first("companions").isPresent());
+                Printable.line(context.query().text("deployment"), 64),
+                commaSeparatedParameter(context, "companions"),
+                commaSeparatedParameter(context, "neighbours"),
+                context.query().first("companions").isPresent());
     }
 
-    private static List<String> commaSeparatedParameter(RequestContext ask, String key) {
-        return Stream.of(ask.query().text(key).split(","))
+    private static List<String> commaSeparatedParameter(RequestContext context, String key) {
+        return Stream.of(context.query().text(key).split(","))
                 .filter(name -> !name.isEmpty())
                 .toList();
     }
@@ -120,16 +120,16 @@ final class ServiceCalls {
         return HttpResult.json(201, node);
     }
 
-    static ApiResult update(RequestContext ask, String name) {
+    static ApiResult update(RequestContext context, String name) {
         // dockerode sends its one object both as the query and as the body.
-        JsonShape.ValidatedBody body = Bodies.parseWithWarnings(ask.request(), ServiceSpec.class).withoutWarningFor("version");
-        long version = Bodies.parseVersion(ask.request(), "service");
-        String rollback = ask.query().text("rollback").toLowerCase(Locale.ROOT);
+        JsonShape.ValidatedBody body = Bodies.parseWithWarnings(context.request(), ServiceSpec.class).withoutWarningFor("version");
+        long version = Bodies.parseVersion(context.request(), "service");
+        String rollback = context.query().text("rollback").toLowerCase(Locale.ROOT);
         if (!rollback.isEmpty() && !rollback.equals("previous") && !rollback.equals("none")) {
             throw new ApiRefusal(400, "unrecognized rollback option " + rollback);
         }
-        Service service = Lookup.service(ask.view(), name);
-        ServiceSpec spec = ServiceSpecJson.read(resolveNetworkIds(ask, body.tree()));
+        Service service = Lookup.service(context.view(), name);
+        ServiceSpec spec = ServiceSpecJson.read(resolveNetworkIds(context, body.tree()));
         ServiceRules.check(spec);
         List<String> warnings = warnings(body, spec, service.spec().desiredNetworks());
         return new Submit(
@@ -138,11 +138,11 @@ final class ServiceCalls {
                                 version,
                                 spec,
                                 rollback.equals("previous"),
-                                ask.request().registryAuth())
-                        .withDeployment(parseDeployment(ask))
+                                context.request().registryAuth())
+                        .withDeployment(parseDeployment(context))
                         // `service update` always says where the registry's login comes from.
-                        .withScale(ask.query().text("registryAuthFrom").isEmpty()
-                                && ask.request().registryAuth().isEmpty()),
+                        .withScale(context.query().text("registryAuthFrom").isEmpty()
+                                && context.request().registryAuth().isEmpty()),
                 done -> updateResponse(withLeaderWarnings(warnings, done)));
     }
 
@@ -152,11 +152,11 @@ final class ServiceCalls {
         return HttpResult.json(200, node);
     }
 
-    static ApiResult remove(RequestContext ask, String name) {
-        Service service = Lookup.service(ask.view(), name);
+    static ApiResult remove(RequestContext context, String name) {
+        Service service = Lookup.service(context.view(), name);
         return new Submit(
                 new Command.RemoveService(
-                        service.id(), ask.query().first("deployment").map(_ -> parseDeployment(ask))),
+                        service.id(), context.query().first("deployment").map(_ -> parseDeployment(context))),
                 _ -> HttpResult.empty(200));
     }
 
@@ -181,13 +181,13 @@ final class ServiceCalls {
     }
 
     /// Replaces the names of networks by their ids.
-    private static ObjectNode resolveNetworkIds(RequestContext ask, ObjectNode tree) {
+    private static ObjectNode resolveNetworkIds(RequestContext context, ObjectNode tree) {
         for (JsonNode networks :
                 List.of(tree.path("Networks"), tree.path("TaskTemplate").path("Networks"))) {
             for (JsonNode network : networks) {
                 if (network instanceof ObjectNode object) {
                     String target = object.path("Target").asString("");
-                    Network found = Lookup.network(ask.view(), target);
+                    Network found = Lookup.network(context.view(), target);
                     object.put("Target", found.id().value());
                 }
             }

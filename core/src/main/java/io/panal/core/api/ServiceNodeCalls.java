@@ -10,18 +10,18 @@ import tools.jackson.databind.node.ObjectNode;
 final class ServiceNodeCalls {
     private ServiceNodeCalls() {}
 
-    static ApiResult listNodeSuitability(RequestContext ask, String name) {
+    static ApiResult listNodeSuitability(RequestContext context, String name) {
         return HttpResult.json(
                 200,
-                ApiJson.list(NodeSuitability.of(Lookup.service(ask.view(), name), ask.view()).stream()
-                        .map(suitability -> toJson(ask, suitability))
+                ApiJson.list(NodeSuitability.of(Lookup.service(context.view(), name), context.view()).stream()
+                        .map(suitability -> toJson(context, suitability))
                         .toList()));
     }
 
-    private static ObjectNode toJson(RequestContext ask, NodeSuitability.NodeVerdict suitability) {
+    private static ObjectNode toJson(RequestContext context, NodeSuitability.NodeVerdict suitability) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("ID", suitability.node().value());
-        node.put("Hostname", ask.view().nodes().require(suitability.node()).hostname());
+        node.put("Hostname", context.view().nodes().require(suitability.node()).hostname());
         node.put("Reason", suitability.reason().orElse(""));
         return node;
     }

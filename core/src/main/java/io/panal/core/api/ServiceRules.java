@@ -30,11 +30,11 @@ public final class ServiceRules {
     /// More than the longest name with a tag and a digest. [#IMAGE] needs stack for each part of a name.
     private static final int IMAGE_CHARACTERS_MAX = 600;
 
-    private static final long LEAST_CPU = 1_000_000;
-    static final long LEAST_MEMORY = 4L << 20;
-    private static final int MOST_SWAPPINESS = 100;
+    private static final long NANO_CPUS_MIN = 1_000_000;
+    static final long MEMORY_BYTES_MIN = 4L << 20;
+    private static final int SWAPPINESS_MAX = 100;
 
-    private static final String PLACEHOLDERS = "use placeholders such as {{.Task.Slot}}, or {{\"{{\"}} for two braces";
+    private static final String PLACEHOLDER_HINT = "use placeholders such as {{.Task.Slot}}, or {{\"{{\"}} for two braces";
 
     private ServiceRules() {}
 
@@ -90,11 +90,11 @@ public final class ServiceRules {
     }
 
     private static void checkMinimumResources(long nanoCpus, long memoryBytes) {
-        if (nanoCpus != 0 && nanoCpus < LEAST_CPU) {
+        if (nanoCpus != 0 && nanoCpus < NANO_CPUS_MIN) {
             throw ApiRefusal.invalid(
                     "invalid cpu value %s: Must be at least 0.001".formatted(formatDecimal(nanoCpus / 1e9)));
         }
-        if (memoryBytes != 0 && memoryBytes < LEAST_MEMORY) {
+        if (memoryBytes != 0 && memoryBytes < MEMORY_BYTES_MIN) {
             throw ApiRefusal.invalid("invalid memory value %d: Must be at least 4MiB".formatted(memoryBytes));
         }
     }
@@ -110,7 +110,7 @@ public final class ServiceRules {
             throw ApiRefusal.invalid("a swap limit needs a memory limit");
         }
         long swappiness = resources.memorySwappiness().orElse(-1L);
-        if (swappiness < -1 || swappiness > MOST_SWAPPINESS) {
+        if (swappiness < -1 || swappiness > SWAPPINESS_MAX) {
             throw ApiRefusal.invalid(
                     "invalid memory swappiness %d: use 0 to 100, or -1 for the host's value".formatted(swappiness));
         }
@@ -167,26 +167,26 @@ public final class ServiceRules {
     /// Of two files with the same path, only one would be visible.
     private static void checkFiles(ContainerSpec container) {
         Stream<FileReference> secrets = container.secrets().stream()
-                .map(each -> new FileReference("secret", each.secretId(), each.secretName(), each.file()));
+                .map(secret -> new FileReference("secret", secret.secretId(), secret.secretName(), secret.file()));
         Stream<FileReference> configs = container.configs().stream()
-                .map(each -> new FileReference("config", each.configId(), each.configName(), each.file()));
+                .map(config -> new FileReference("config", config.configId(), config.configName(), config.file()));
         Map<String, String> taken = new TreeMap<>();
-        for (FileReference each : Stream.concat(secrets, configs).toList()) {
-            if (each.id().isEmpty() || each.name().isEmpty()) {
-                throw ApiRefusal.invalid("malformed %s reference".formatted(each.kind()));
+        for (FileReference reference : Stream.concat(secrets, configs).toList()) {
+            if (reference.id().isEmpty() || reference.name().isEmpty()) {
+                throw ApiRefusal.invalid("malformed %s reference".formatted(reference.kind()));
             }
-            if (each.file().isEmpty()) {
-                throw ApiRefusal.invalid("malformed %s reference, no target provided".formatted(each.kind()));
+            if (reference.file().isEmpty()) {
+                throw ApiRefusal.invalid("malformed %s reference, no target provided".formatted(reference.kind()));
             }
-            String target = each.file().get().name();
+            String target = reference.file().get().name();
             if (target.isEmpty()) {
                 throw ApiRefusal.invalid(
-                        "malformed file %s reference, invalid target file name provided".formatted(each.kind()));
+                        "malformed file %s reference, invalid target file name provided".formatted(reference.kind()));
             }
-            String other = taken.put(each.kind() + target, each.name());
+            String other = taken.put(reference.kind() + target, reference.name());
             if (other != null) {
                 throw ApiRefusal.invalid("%s references '%s' and '%s' have a conflicting target: '%s'"
-                        .formatted(each.kind(), other, each.name(), target));
+                        .formatted(reference.kind(), other, reference.name(), target));
             }
         }
     }
@@ -195,14 +195,14 @@ public final class ServiceRules {
     private static void checkTemplates(ContainerSpec container, Map<String, String> labels) {
         TaskTemplate template = TaskTemplate.forValidation(labels);
         if (template.expand(container.hostname()).isEmpty()) {
-            throw ApiRefusal.invalid("expanding hostname failed: %s; %s".formatted(container.hostname(), PLACEHOLDERS));
+            throw ApiRefusal.invalid("expanding hostname failed: %s; %s".formatted(container.hostname(), PLACEHOLDER_HINT));
         }
         if (template.expandHostname(container.hostname()).isEmpty()) {
             throw ApiRefusal.invalid("the hostname has more than 253 characters, or its template needs too much work");
         }
         for (String variable : container.env()) {
             if (template.expand(variable).isEmpty()) {
-                throw ApiRefusal.invalid("expanding env failed: %s; %s".formatted(variable, PLACEHOLDERS));
+                throw ApiRefusal.invalid("expanding env failed: %s; %s".formatted(variable, PLACEHOLDER_HINT));
             }
         }
     }
@@ -216,10 +216,10 @@ public final class ServiceRules {
         checkHealthDuration("StartPeriod", health.startPeriod());
     }
 
-    private static void checkHealthDuration(String what, Optional<Duration> duration) {
-        if (duration.filter(given -> !given.isZero() && given.compareTo(Duration.ofMillis(1)) < 0)
+    private static void checkHealthDuration(String field, Optional<Duration> duration) {
+        if (duration.filter(value -> !value.isZero() && value.compareTo(Duration.ofMillis(1)) < 0)
                 .isPresent()) {
-            throw ApiRefusal.invalid("ContainerSpec: %s in HealthConfig cannot be less than 1ms".formatted(what));
+            throw ApiRefusal.invalid("ContainerSpec: %s in HealthConfig cannot be less than 1ms".formatted(field));
         }
     }
 
@@ -269,10 +269,10 @@ public final class ServiceRules {
     }
 
     /// Docker checks this only in its command line. A service from another client would silently publish nothing.
-    private static void checkPort(String which, int port, int least) {
-        if (port < least || port > 65535) {
+    private static void checkPort(String kind, int port, int minimum) {
+        if (port < minimum || port > 65535) {
             throw ApiRefusal.invalid(
-                    "EndpointSpec: invalid %s port %d: must be from %d to 65535".formatted(which, port, least));
+                    "EndpointSpec: invalid %s port %d: must be from %d to 65535".formatted(kind, port, minimum));
         }
     }
 }

@@ -71,16 +71,16 @@ final class ServiceSpecJson {
         }
     }
 
-    private static void checkEnumField(JsonNode node, String key, List<String> words, String refusal) {
-        String word = node.path(key).asString("");
-        if (!word.isEmpty() && !words.contains(word)) {
-            throw new ApiRefusal(400, refusal.formatted(word));
+    private static void checkEnumField(JsonNode node, String key, List<String> allowedValues, String errorFormat) {
+        String value = node.path(key).asString("");
+        if (!value.isEmpty() && !allowedValues.contains(value)) {
+            throw new ApiRefusal(400, errorFormat.formatted(value));
         }
     }
 
-    private static void checkEnumFieldIgnoringCase(JsonNode node, String key, List<String> words, String refusal) {
-        if (!words.contains(node.path(key).asString("").toLowerCase(Locale.ROOT))) {
-            checkEnumField(node, key, words, refusal);
+    private static void checkEnumFieldIgnoringCase(JsonNode node, String key, List<String> allowedValues, String errorFormat) {
+        if (!allowedValues.contains(node.path(key).asString("").toLowerCase(Locale.ROOT))) {
+            checkEnumField(node, key, allowedValues, errorFormat);
         }
     }
 

@@ -12,10 +12,10 @@ import tools.jackson.databind.node.ObjectNode;
 public record SigningCa(String certificate, String key) {
     /// @param spec the spec as the client has sent it
     static SigningCa of(JsonNode spec) {
-        ObjectNode authority = FieldNames.caseInsensitive(spec.path("CAConfig"));
+        ObjectNode caConfig = FieldNames.caseInsensitive(spec.path("CAConfig"));
         return new SigningCa(
-                authority.path("SigningCACert").asString(""),
-                authority.path("SigningCAKey").asString(""));
+                caConfig.path("SigningCACert").asString(""),
+                caConfig.path("SigningCAKey").asString(""));
     }
 
     /// @throws ApiRefusal if nobody could sign with it in a swarm with this spec

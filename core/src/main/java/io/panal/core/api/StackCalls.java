@@ -36,17 +36,17 @@ final class StackCalls {
             Map<String, String> images,
             List<String> changed) {}
 
-    static ApiResult listReleases(RequestContext ask, String stack) {
-        StackHistory history = requireVisibleHistory(ask, stack);
-        List<ReleaseJson> shown = new ArrayList<>();
+    static ApiResult listReleases(RequestContext context, String stack) {
+        StackHistory history = requireVisibleHistory(context, stack);
+        List<ReleaseJson> releases = new ArrayList<>();
         Map<String, ServiceSpec> previous = Map.of();
         for (StackRelease release : history.releases().reversed()) {
             Map<String, ServiceSpec> specs = new TreeMap<>();
             history.members(release).forEach(member -> specs.put(member.spec().name(), member.spec()));
-            shown.addFirst(toJson(release, specs, previous));
+            releases.addFirst(toJson(release, specs, previous));
             previous = specs;
         }
-        return HttpResult.json(200, new HistoryResponse(stack, shown));
+        return HttpResult.json(200, new HistoryResponse(stack, releases));
     }
 
     private static ReleaseJson toJson(
@@ -54,14 +54,14 @@ final class StackCalls {
         Map<String, String> images = new TreeMap<>();
         specs.forEach((name, spec) ->
                 images.put(name, Printable.line(spec.taskTemplate().image(), 400)));
-        Outcome judgement = release.judgement();
+        Outcome outcome = release.judgement();
         return new ReleaseJson(
                 release.number(),
                 release.origin().at(),
                 release.origin().caller(),
                 release.origin().returnsTo(),
-                judgement.verdict().word(),
-                judgement.service().isEmpty() ? "" : judgement.service() + ": " + judgement.cause(),
+                outcome.verdict().word(),
+                outcome.service().isEmpty() ? "" : outcome.service() + ": " + outcome.cause(),
                 images,
                 Stream.concat(specs.keySet().stream(), previous.keySet().stream())
                         .distinct()
@@ -69,9 +69,9 @@ final class StackCalls {
                         .toList());
     }
 
-    static ApiResult rollBack(RequestContext ask, String stack) {
-        StackHistory history = requireVisibleHistory(ask, stack);
-        String requested = ask.query().text("release");
+    static ApiResult rollBack(RequestContext context, String stack) {
+        StackHistory history = requireVisibleHistory(context, stack);
+        String requested = context.query().text("release");
         Optional<StackRelease> target = requested.isEmpty()
                 ? history.defaultRollbackTarget()
                 : history.releases().stream()
@@ -85,14 +85,14 @@ final class StackCalls {
                 .number();
         return new ApiResult.Submit(
                 new Command.RollBackStack(
-                        stack, number, new Deployment(ask.freshName().get(), List.of(), List.of(), true)),
+                        stack, number, new Deployment(context.freshName().get(), List.of(), List.of(), true)),
                 done -> HttpResult.json(200, new RollbackResponse(number, done.warnings())));
     }
 
-    private static StackHistory requireVisibleHistory(RequestContext ask, String stack) {
-        var history = new StackHistory(stack, ask.view());
+    private static StackHistory requireVisibleHistory(RequestContext context, String stack) {
+        var history = new StackHistory(stack, context.view());
         if (history.releases().isEmpty()
-                || ask.visibility().filter(user -> !user.rights().canView(stack)).isPresent()) {
+                || context.visibility().filter(user -> !user.rights().canView(stack)).isPresent()) {
             throw new ApiRefusal(404, "stack %s has no recorded release".formatted(stack));
         }
         return history;

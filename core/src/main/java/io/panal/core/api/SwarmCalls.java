@@ -11,90 +11,90 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// `/swarm`, if the node is in one. The host handles init, join, leave and unlock.
 final class SwarmCalls {
-    private static final Duration LEAST_EXPIRY = Duration.ofHours(1);
+    private static final Duration CERTIFICATE_EXPIRY_MIN = Duration.ofHours(1);
 
     private SwarmCalls() {}
 
-    static Cluster requireCluster(RequestContext ask) {
-        return ask.view().cluster().orElseThrow(() -> ApiRefusal.notFound("cluster", "default"));
+    static Cluster requireCluster(RequestContext context) {
+        return context.view().cluster().orElseThrow(() -> ApiRefusal.notFound("cluster", "default"));
     }
 
-    static ApiResult update(RequestContext ask) {
-        ObjectNode tree = Bodies.parseObject(ask.request(), Cluster.ClusterSpec.class);
-        long version = Bodies.parseVersion(ask.request(), "swarm");
+    static ApiResult update(RequestContext context) {
+        ObjectNode tree = Bodies.parseObject(context.request(), Cluster.ClusterSpec.class);
+        long version = Bodies.parseVersion(context.request(), "swarm");
         String name = tree.path("Name").asString("");
         if (!name.isEmpty() && !name.equals("default")) {
             throw ApiRefusal.invalid("swarm spec must be named \"default\"");
         }
-        Cluster cluster = requireCluster(ask);
+        Cluster cluster = requireCluster(context);
         // Fields that the client omits stay the same.
         ObjectNode whole = (ObjectNode) ApiJson.cluster(cluster).path("Spec");
         merge(whole, tree);
         Cluster.ClusterSpec spec = Bodies.bind(whole, Cluster.ClusterSpec.class);
         if (spec.caConfig()
                 .nodeCertExpiry()
-                .filter(expiry -> expiry.compareTo(LEAST_EXPIRY) < 0)
+                .filter(expiry -> expiry.compareTo(CERTIFICATE_EXPIRY_MIN) < 0)
                 .isPresent()) {
             throw ApiRefusal.invalid("minimum certificate expiry time is: 1h0m0s");
         }
         spec.allowedHostAccess().stream()
-                .filter(subject -> !TaskExtensions.SUBJECTS.contains(subject))
+                .filter(subject -> !TaskExtensions.HOST_PRIVILEGES.contains(subject))
                 .findFirst()
                 .ifPresent(unknown -> {
                     throw ApiRefusal.invalid("services cannot be allowed \"%s\": choose from %s"
-                            .formatted(unknown, String.join(", ", TaskExtensions.SUBJECTS)));
+                            .formatted(unknown, String.join(", ", TaskExtensions.HOST_PRIVILEGES)));
                 });
         ExternalCas.validateEndpoints(spec.caConfig().externalCas());
-        Optional<Cluster.Rotation> rotation = caRotationIfRequested(ask, cluster, spec, SigningCa.of(tree));
-        Cluster.ClusterSpec settled = ExternalCas.resolveAndValidate(cluster, spec, rotation, ask.keys());
+        Optional<Cluster.Rotation> rotation = caRotationIfRequested(context, cluster, spec, SigningCa.of(tree));
+        Cluster.ClusterSpec settled = ExternalCas.resolveAndValidate(cluster, spec, rotation, context.keys());
         Cluster.JoinTokens present = cluster.authority().joinTokens();
         var fresh = new Command.FreshKeys(
                 new Cluster.JoinTokens(
-                        ask.query().isSet("rotateWorkerToken") ? rotateToken(present.worker(), ask) : "",
-                        ask.query().isSet("rotateManagerToken") ? rotateToken(present.manager(), ask) : ""),
+                        context.query().isSet("rotateWorkerToken") ? rotateToken(present.worker(), context) : "",
+                        context.query().isSet("rotateManagerToken") ? rotateToken(present.manager(), context) : ""),
                 rotation,
-                newUnlockKeyIfNeeded(ask, cluster, spec));
+                newUnlockKeyIfNeeded(context, cluster, spec));
         return new Submit(new Command.UpdateCluster(version, settled, fresh), _ -> HttpResult.empty(200));
     }
 
     private static Optional<Cluster.Rotation> caRotationIfRequested(
-            RequestContext ask, Cluster cluster, Cluster.ClusterSpec spec, SigningCa given) {
-        given.check(spec);
+            RequestContext context, Cluster cluster, Cluster.ClusterSpec spec, SigningCa signingCa) {
+        signingCa.check(spec);
         boolean isForced =
                 spec.caConfig().forceRotate() != cluster.spec().caConfig().forceRotate();
-        return isForced || !given.certificate().isEmpty()
-                ? Optional.of(ask.keys()
+        return isForced || !signingCa.certificate().isEmpty()
+                ? Optional.of(context.keys()
                         .prepareRotation(
                                 cluster.authority(),
-                                given.certificate(),
-                                given.key(),
+                                signingCa.certificate(),
+                                signingCa.key(),
                                 cluster.spec().caConfig().externalCas()))
                 : Optional.empty();
     }
 
-    private static Optional<String> newUnlockKeyIfNeeded(RequestContext ask, Cluster cluster, Cluster.ClusterSpec spec) {
-        boolean isAsked = ask.query().isSet("rotateManagerUnlockKey")
+    private static Optional<String> newUnlockKeyIfNeeded(RequestContext context, Cluster cluster, Cluster.ClusterSpec spec) {
+        boolean needsKey = context.query().isSet("rotateManagerUnlockKey")
                 || cluster.unlockKey().isEmpty();
-        return spec.encryptionConfig().autoLockManagers() && isAsked
-                ? Optional.of(ask.keys().unlockKey())
+        return spec.encryptionConfig().autoLockManagers() && needsKey
+                ? Optional.of(context.keys().unlockKey())
                 : Optional.empty();
     }
 
-    private static void merge(ObjectNode whole, ObjectNode changes) {
+    private static void merge(ObjectNode target, ObjectNode changes) {
         changes.properties().forEach(entry -> {
             if (entry.getValue() instanceof ObjectNode inner
-                    && whole.path(entry.getKey()) instanceof ObjectNode previous
+                    && target.path(entry.getKey()) instanceof ObjectNode previous
                     && !entry.getKey().equals("Labels")) {
                 merge(previous, inner);
             } else if (!entry.getValue().isNull()) {
-                whole.set(entry.getKey(), entry.getValue());
+                target.set(entry.getKey(), entry.getValue());
             }
         });
     }
 
     /// The new token keeps the digest of the swarm's CA certificate. Its last part, 25 characters of base 36, is
     /// the secret.
-    private static String rotateToken(String token, RequestContext ask) {
-        return token.substring(0, token.lastIndexOf('-') + 1) + ask.freshName().get();
+    private static String rotateToken(String token, RequestContext context) {
+        return token.substring(0, token.lastIndexOf('-') + 1) + context.freshName().get();
     }
 }

@@ -13,7 +13,7 @@ public final class SyntaxErrors {
     }
 
     private final String text;
-    private int at;
+    private int position;
 
     private SyntaxErrors(String text) {
         this.text = text;
@@ -75,7 +75,7 @@ public final class SyntaxErrors {
         if (nextNonSpace() == ']') {
             return;
         }
-        at--;
+        position--;
         while (true) {
             scanValue("looking for beginning of value", depth + 1);
             char separator = nextNonSpace();
@@ -122,13 +122,13 @@ public final class SyntaxErrors {
             skipDigits();
         }
         if (isNext(".")) {
-            at++;
+            position++;
             char _ = expectDigit("after decimal point in numeric literal");
             skipDigits();
         }
         if (isNext("eE")) {
-            at++;
-            at += isNext("+-") ? 1 : 0;
+            position++;
+            position += isNext("+-") ? 1 : 0;
             char _ = expectDigit("in exponent of numeric literal");
             skipDigits();
         }
@@ -144,12 +144,12 @@ public final class SyntaxErrors {
 
     private void skipDigits() {
         while (isNext("0123456789")) {
-            at++;
+            position++;
         }
     }
 
     private boolean isNext(String characters) {
-        return at < text.length() && characters.indexOf(text.charAt(at)) >= 0;
+        return position < text.length() && characters.indexOf(text.charAt(position)) >= 0;
     }
 
     private void expect(char expected, String context) {
@@ -161,12 +161,12 @@ public final class SyntaxErrors {
 
     private boolean isAtEnd() {
         skipSpace();
-        return at >= text.length();
+        return position >= text.length();
     }
 
     private void skipSpace() {
-        while (at < text.length() && " \t\r\n".indexOf(text.charAt(at)) >= 0) {
-            at++;
+        while (position < text.length() && " \t\r\n".indexOf(text.charAt(position)) >= 0) {
+            position++;
         }
     }
 
@@ -176,10 +176,10 @@ public final class SyntaxErrors {
     }
 
     private char nextCharacter() {
-        if (at >= text.length()) {
+        if (position >= text.length()) {
             throw new SyntaxException("unexpected EOF");
         }
-        return text.charAt(at++);
+        return text.charAt(position++);
     }
 
     private static SyntaxException invalidCharacter(char c, String context) {

@@ -27,16 +27,16 @@ final class TaskCalls {
 
     private TaskCalls() {}
 
-    static ApiResult list(RequestContext ask) {
-        Filters filters = resolveFilterNames(ask, Filters.of(ask.query(), FILTERS));
+    static ApiResult list(RequestContext context) {
+        Filters filters = resolveFilterNames(context, Filters.of(context.query(), FILTERS));
         for (String state : filters.all("desired-state")) {
             if (!STATES.contains(state)) {
                 throw new ApiRefusal(400, "Invalid desired-state filter: '%s'".formatted(state));
             }
         }
         return new ApiResult.StreamedList(ApiJson.tasks(
-                ask.view(),
-                candidates(ask.view(), filters).filter(task -> ask.isVisible(task) && matchesFilters(ask.view(), task, filters))));
+                context.view(),
+                candidates(context.view(), filters).filter(task -> context.isVisible(task) && matchesFilters(context.view(), task, filters))));
     }
 
     /// Uses an index where a filter allows it, because the client's progress display asks five times a second.
@@ -71,13 +71,13 @@ final class TaskCalls {
     }
 
     /// Replaces the names of services and nodes by their ids.
-    private static Filters resolveFilterNames(RequestContext ask, Filters filters) {
+    private static Filters resolveFilterNames(RequestContext context, Filters filters) {
         Map<String, List<String>> values = new TreeMap<>(filters.values());
         values.computeIfPresent(
                 "service",
                 (_, names) -> names.stream()
-                        .map(name -> Optional.of(Lookup.service(ask.view(), name))
-                                .filter(ask::isVisible)
+                        .map(name -> Optional.of(Lookup.service(context.view(), name))
+                                .filter(context::isVisible)
                                 .orElseThrow(() -> ApiRefusal.notFound("service", name))
                                 .id()
                                 .value())
@@ -86,8 +86,8 @@ final class TaskCalls {
                 "node",
                 (_, names) -> names.stream()
                         .map(name -> name.equals("self")
-                                ? ask.standing().self().value()
-                                : Lookup.node(ask.view(), name).id().value())
+                                ? context.standing().self().value()
+                                : Lookup.node(context.view(), name).id().value())
                         .toList());
         values.computeIfPresent(
                 "desired-state",
@@ -120,14 +120,14 @@ final class TaskCalls {
 
     /// An undocumented filter for the client's progress display: selects only tasks that match the service's
     /// present spec.
-    private static boolean matchesUpToDateFilter(View view, Task task, List<String> asked) {
-        if (asked.isEmpty()) {
+    private static boolean matchesUpToDateFilter(View view, Task task, List<String> filterValues) {
+        if (filterValues.isEmpty()) {
             return true;
         }
         boolean current = view.services()
                 .find(task.serviceId())
                 .filter(service -> !new OutdatedTasks(view, service).isOutdated(task))
                 .isPresent();
-        return asked.contains(String.valueOf(current));
+        return filterValues.contains(String.valueOf(current));
     }
 }

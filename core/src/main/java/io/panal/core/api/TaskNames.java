@@ -18,10 +18,10 @@ import java.util.regex.Pattern;
 /// them.
 public final class TaskNames {
     private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{12,64}");
-    private static final int SHORTEST_ID = 12;
-    private static final int WHOLE_ID = 64;
+    private static final int ID_LENGTH_MIN = 12;
+    private static final int CONTAINER_ID_LENGTH = 64;
     /// Running tasks first, then the most recently updated.
-    private static final Comparator<Task> BEST = Comparator.<Task, Boolean>comparing(
+    private static final Comparator<Task> PREFERENCE = Comparator.<Task, Boolean>comparing(
                     task -> task.status().state() == TaskState.RUNNING)
             .thenComparing(task -> task.status().timestamp())
             .thenComparing(task -> task.id().toString());
@@ -40,12 +40,12 @@ public final class TaskNames {
         if (parts.size() > 3) {
             return Optional.empty();
         }
-        String task = parts.size() == 3 ? parts.get(2) : "";
+        String idPrefix = parts.size() == 3 ? parts.get(2) : "";
         return view.serviceNamed(parts.get(0))
                 .flatMap(service -> bestMatch(
                         view.tasksOf(service.id()),
-                        each -> matchesSlotOrNode(each, parts.get(1))
-                                && each.id().toString().startsWith(task)));
+                        candidate -> matchesSlotOrNode(candidate, parts.get(1))
+                                && candidate.id().toString().startsWith(idPrefix)));
     }
 
     /// @param place a slot, or the id of a global service's node
@@ -60,7 +60,7 @@ public final class TaskNames {
     }
 
     private static Optional<Found> findById(View view, String id) {
-        if (id.length() < SHORTEST_ID) {
+        if (id.length() < ID_LENGTH_MIN) {
             return Optional.empty();
         }
         Optional<Found> task = bestMatch(view.tasks().findByIdPrefix(id), _ -> true);
@@ -68,7 +68,7 @@ public final class TaskNames {
             return task;
         }
         List<Task> claiming = view.tasks().all().stream()
-                .filter(each -> validContainerId(each)
+                .filter(candidate -> validContainerId(candidate)
                         .filter(containerId -> containerId.startsWith(id))
                         .isPresent())
                 .toList();
@@ -80,7 +80,7 @@ public final class TaskNames {
         return tasks.stream()
                 .filter(task -> task.nodeId().isPresent() && validContainerId(task).isPresent())
                 .filter(matches)
-                .max(BEST)
+                .max(PREFERENCE)
                 .map(task -> new Found(task, validContainerId(task).orElseThrow()));
     }
 
@@ -88,6 +88,6 @@ public final class TaskNames {
         return task.status()
                 .containerId()
                 .filter(id ->
-                        id.length() == WHOLE_ID && CONTAINER_ID.matcher(id).matches());
+                        id.length() == CONTAINER_ID_LENGTH && CONTAINER_ID.matcher(id).matches());
     }
 }

@@ -17,8 +17,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// `/panal/users`.
 public final class UserCalls {
-    private static final String NAME = "[a-zA-Z0-9][a-zA-Z0-9_.-]{0,63}";
-    private static final int LIST_MAX = 1000;
+    private static final String NAME_PATTERN = "[a-zA-Z0-9][a-zA-Z0-9_.-]{0,63}";
+    private static final int LIST_ENTRIES_MAX = 1000;
 
     private UserCalls() {}
 
@@ -41,29 +41,29 @@ public final class UserCalls {
                 .set("Key", Codec.JSON.tree(user.key()));
     }
 
-    static ApiResult list(RequestContext ask) {
-        return new ApiResult.StreamedList(ask.view().users().all().stream()
+    static ApiResult list(RequestContext context) {
+        return new ApiResult.StreamedList(context.view().users().all().stream()
                 .filter(user -> !user.isRemoved())
                 .sorted(Comparator.comparing(User::name))
                 .map(UserCalls::toJson));
     }
 
-    static User require(RequestContext ask, String name) {
-        return ask.view().userNamed(name).orElseThrow(() -> ApiRefusal.notFound("user", name));
+    static User require(RequestContext context, String name) {
+        return context.view().userNamed(name).orElseThrow(() -> ApiRefusal.notFound("user", name));
     }
 
-    static ApiResult create(RequestContext ask, String name) {
+    static ApiResult create(RequestContext context, String name) {
         requireAllMatch(List.of(name), "[a-z0-9][a-z0-9_.-]{0,63}", "name for a user: use lower-case letters, digits and _.-");
-        return submitUser(parseUser(ask, new Id<>(ask.freshName().get()), Meta.UNSTAMPED, name), 0);
+        return submitUser(parseUser(context, new Id<>(context.freshName().get()), Meta.UNSTAMPED, name), 0);
     }
 
-    static ApiResult update(RequestContext ask, String name) {
-        User user = require(ask, name);
-        return submitUser(parseUser(ask, user.id(), user.meta(), name), Bodies.parseVersion(ask.request(), "user"));
+    static ApiResult update(RequestContext context, String name) {
+        User user = require(context, name);
+        return submitUser(parseUser(context, user.id(), user.meta(), name), Bodies.parseVersion(context.request(), "user"));
     }
 
-    static ApiResult remove(RequestContext ask, String name) {
-        User user = require(ask, name);
+    static ApiResult remove(RequestContext context, String name) {
+        User user = require(context, name);
         return submitUser(user.markRemoved(), user.meta().version().index());
     }
 
@@ -78,17 +78,17 @@ public final class UserCalls {
                                 .set("Warnings", Codec.JSON.tree(done.warnings()))));
     }
 
-    private static User parseUser(RequestContext ask, Id<User> id, Meta meta, String name) {
-        Body body = Codec.JSON.readStrict(ask.request().body().getBytes(UTF_8), Body.class);
+    private static User parseUser(RequestContext context, Id<User> id, Meta meta, String name) {
+        Body body = Codec.JSON.readStrict(context.request().body().getBytes(UTF_8), Body.class);
         User.Rights rights = body.rights().orElseThrow(() -> new ApiRefusal(400, "a user needs Rights"));
         User.Key key = body.key()
-                .filter(given -> given.expiresAt() != null)
+                .filter(requestedKey -> requestedKey.expiresAt() != null)
                 .orElseThrow(() -> new ApiRefusal(400, "a user needs a Key that expires"));
         User.Grants grants = rights.grants();
         requireAllMatch(List.of(key.fingerprint()), "[0-9a-f]{64}", "fingerprint");
-        Stream.of(rights.view(), rights.deploy()).forEach(names -> requireAllMatch(names, NAME, "name of a stack"));
+        Stream.of(rights.view(), rights.deploy()).forEach(names -> requireAllMatch(names, NAME_PATTERN, "name of a stack"));
         Stream.of(grants.networks(), grants.secrets(), grants.repositories())
-                .forEach(names -> requireAllMatch(names, NAME, "name of a network or a secret"));
+                .forEach(names -> requireAllMatch(names, NAME_PATTERN, "name of a network or a secret"));
         requireAllMatch(
                 grants.names(),
                 "(\\*\\.)?[a-z0-9][a-z0-9.-]{0,252}",
@@ -97,7 +97,7 @@ public final class UserCalls {
         if (rights.nanoCpus() < 0 || rights.memoryBytes() < 0) {
             throw new ApiRefusal(400, "a quota cannot be negative: write 0 for none");
         }
-        if (rights.memoryBytes() > 0 && rights.memoryBytes() < ServiceRules.LEAST_MEMORY) {
+        if (rights.memoryBytes() > 0 && rights.memoryBytes() < ServiceRules.MEMORY_BYTES_MIN) {
             throw new ApiRefusal(
                     400,
                     "no task fits into a quota of %d bytes: write at least 4M, with a unit"
@@ -110,7 +110,7 @@ public final class UserCalls {
         // A client of an earlier release names no features: a new key gets none, and an existing one keeps its own.
         List<Grant> features = grants.features().isPresent()
                 ? rights.features()
-                : ask.view()
+                : context.view()
                         .users()
                         .find(id)
                         .map(stored -> stored.rights().features())
@@ -118,13 +118,13 @@ public final class UserCalls {
         return new User(id, meta, name, rights.withFeatures(features), key, false);
     }
 
-    private static void requireAllMatch(List<String> values, String pattern, String what) {
-        if (values.size() > LIST_MAX) {
-            throw new ApiRefusal(400, "a user's lists have at most %d entries".formatted(LIST_MAX));
+    private static void requireAllMatch(List<String> values, String pattern, String description) {
+        if (values.size() > LIST_ENTRIES_MAX) {
+            throw new ApiRefusal(400, "a user's lists have at most %d entries".formatted(LIST_ENTRIES_MAX));
         }
         for (String value : values) {
             if (value == null || !value.matches(pattern)) {
-                throw new ApiRefusal(400, "\"%s\" is no %s".formatted(value, what));
+                throw new ApiRefusal(400, "\"%s\" is no %s".formatted(value, description));
             }
         }
     }

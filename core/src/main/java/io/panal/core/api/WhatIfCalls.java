@@ -15,14 +15,14 @@ final class WhatIfCalls {
 
     private WhatIfCalls() {}
 
-    static ApiResult forecast(RequestContext ask, String name) {
-        Node node = Lookup.node(ask.view(), name);
-        boolean isDrain = ask.query().isSet("drain");
-        boolean isBrief = ask.query().isSet("brief");
+    static ApiResult forecast(RequestContext context, String name) {
+        Node node = Lookup.node(context.view(), name);
+        boolean isDrain = context.query().isSet("drain");
+        boolean isBrief = context.query().isSet("brief");
         return new ApiResult.Costly(now -> {
-            var forecast = new Forecast(Forecast.of(node, isDrain, ask.view(), now).consequences().stream()
+            var forecast = new Forecast(Forecast.of(node, isDrain, context.view(), now).consequences().stream()
                     .filter(consequence -> !isBrief || consequence.severity() != Severity.NOTE)
-                    .flatMap(consequence -> filterForUser(consequence, ask).stream())
+                    .flatMap(consequence -> filterForUser(consequence, context).stream())
                     .toList());
             return ApiResult.HttpResult.json(
                     200,
@@ -30,19 +30,19 @@ final class WhatIfCalls {
                             node.id().value(),
                             Problem.Subject.of(node).name(),
                             forecast.survives(),
-                            ask.visibility().isPresent(),
+                            context.visibility().isPresent(),
                             forecast.consequences()));
         });
     }
 
     /// Each user may list the managers and the addresses.
-    private static Optional<Consequence> filterForUser(Consequence consequence, RequestContext ask) {
-        if (ask.visibility().isEmpty()) {
+    private static Optional<Consequence> filterForUser(Consequence consequence, RequestContext context) {
+        if (context.visibility().isEmpty()) {
             return Optional.of(consequence);
         }
         Problem.Subject object = consequence.object();
         if (List.of("service", "volume").contains(object.type())) {
-            return ask.view().find(object.type(), object.id()).filter(ask::isVisible).map(_ -> consequence);
+            return context.view().find(object.type(), object.id()).filter(context::isVisible).map(_ -> consequence);
         }
         return consequence.kind() == Consequence.Kind.REGISTRY_LOST
                 ? Optional.empty()

@@ -80,11 +80,11 @@ public final class Codec {
     private static final ApiNamingStrategy SPELLING = new ApiNamingStrategy();
 
     private final ObjectMapper mapper;
-    private final TokenStreamFactory limited;
+    private final TokenStreamFactory limitedParserFactory;
 
     private Codec(ObjectMapper mapper) {
         this.mapper = mapper;
-        this.limited = mapper.tokenStreamFactory()
+        this.limitedParserFactory = mapper.tokenStreamFactory()
                 .rebuild()
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxStringLength(TEXT_CHARACTERS_MAX)
@@ -130,8 +130,8 @@ public final class Codec {
 
     /// The field name of a record's component in both formats.
     public static String nameOf(RecordComponent component) {
-        JsonProperty given = component.getAccessor().getAnnotation(JsonProperty.class);
-        return given == null ? SPELLING.translate(component.getName()) : given.value();
+        JsonProperty annotation = component.getAccessor().getAnnotation(JsonProperty.class);
+        return annotation == null ? SPELLING.translate(component.getName()) : annotation.value();
     }
 
     /// For values that are too large for one array. The caller brings the stream, and closes it.
@@ -170,7 +170,7 @@ public final class Codec {
     /// @throws Malformed if the bytes are not in this format, would take more than [#MEMORY_BYTES_MAX], or contain
     ///     a text of more than 2^20 characters
     public MeasuredMessage measure(byte[] bytes) {
-        try (JsonParser parser = limited.createParser(ObjectReadContext.empty(), bytes)) {
+        try (JsonParser parser = limitedParserFactory.createParser(ObjectReadContext.empty(), bytes)) {
             int memory = 0;
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 memory += memoryBytes(token, parser);
@@ -250,8 +250,8 @@ public final class Codec {
         }
     }
 
-    private static String describeErrorPath(JacksonException where) {
-        String names = where.getPath().stream()
+    private static String describeErrorPath(JacksonException failure) {
+        String names = failure.getPath().stream()
                 .map(JacksonException.Reference::getPropertyName)
                 .filter(Objects::nonNull)
                 .map(name -> "\"" + name + "\"")

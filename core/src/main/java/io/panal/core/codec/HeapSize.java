@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record HeapSize(long bytes, long values) {
     private static final int OBJECT_BYTES = 16;
     private static final int REFERENCE_BYTES = 4;
-    private static final int TEXT_BYTES = 40;
+    private static final int STRING_OVERHEAD_BYTES = 40;
     private static final int MAP_BYTES = 192;
     private static final int MAP_ENTRY_BYTES = 40;
     private static final int LATIN_1_MAX = 0xff;
@@ -38,11 +38,11 @@ public record HeapSize(long bytes, long values) {
 
     /// Measures some trees together, in a time that is proportional to their size.
     public static HeapSize of(Object... trees) {
-        var sum = new SizeAccumulator();
+        var accumulator = new SizeAccumulator();
         for (Object tree : trees) {
-            sum.add(tree);
+            accumulator.add(tree);
         }
-        return new HeapSize(sum.bytes, sum.values);
+        return new HeapSize(accumulator.bytes, accumulator.values);
     }
 
     private static final class SizeAccumulator {
@@ -53,7 +53,7 @@ public record HeapSize(long bytes, long values) {
         void add(@Nullable Object value) {
             bytes += REFERENCE_BYTES;
             if (value instanceof String text) {
-                bytes += text.isEmpty() ? 0 : TEXT_BYTES + (long) text.length() * bytesPerCharacter(text);
+                bytes += text.isEmpty() ? 0 : STRING_OVERHEAD_BYTES + (long) text.length() * bytesPerCharacter(text);
             } else if (value instanceof Optional<?> optional) {
                 bytes += optional.isPresent() ? OBJECT_BYTES : 0;
                 optional.ifPresent(this::add);

@@ -11,28 +11,28 @@ import java.time.ZoneOffset;
 /// Each task in the log has four of them. The usual form is handled here, because the JDK's general formatter is
 /// slow; all other forms go to the JDK.
 final class InstantTexts {
-    private static final String FORM = "0000-00-00T00:00:00.000000000";
-    private static final int POINT = FORM.indexOf('.');
-    private static final Instant FIRST = Instant.parse("0000-01-01T00:00:00Z");
-    private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999999Z");
+    private static final String TEMPLATE = "0000-00-00T00:00:00.000000000";
+    private static final int DECIMAL_POINT_INDEX = TEMPLATE.indexOf('.');
+    private static final Instant FAST_PATH_MIN = Instant.parse("0000-01-01T00:00:00Z");
+    private static final Instant FAST_PATH_MAX = Instant.parse("9999-12-31T23:59:59.999999999Z");
 
     private InstantTexts() {}
 
     static String format(Instant moment) {
-        if (moment.isBefore(FIRST) || moment.isAfter(LAST)) {
+        if (moment.isBefore(FAST_PATH_MIN) || moment.isAfter(FAST_PATH_MAX)) {
             return moment.toString();
         }
         LocalDateTime time = LocalDateTime.ofEpochSecond(moment.getEpochSecond(), 0, ZoneOffset.UTC);
-        char[] text = (FORM + "Z").toCharArray();
+        char[] text = (TEMPLATE + "Z").toCharArray();
         putDigits(time.getYear(), text, 4);
         putDigits(time.getMonthValue(), text, 7);
         putDigits(time.getDayOfMonth(), text, 10);
         putDigits(time.getHour(), text, 13);
         putDigits(time.getMinute(), text, 16);
-        putDigits(time.getSecond(), text, POINT);
-        putDigits(moment.getNano(), text, FORM.length());
-        int end = moment.getNano() == 0 ? POINT : FORM.length();
-        while (end > POINT && text[end - 1] == '0') {
+        putDigits(time.getSecond(), text, DECIMAL_POINT_INDEX);
+        putDigits(moment.getNano(), text, TEMPLATE.length());
+        int end = moment.getNano() == 0 ? DECIMAL_POINT_INDEX : TEMPLATE.length();
+        while (end > DECIMAL_POINT_INDEX && text[end - 1] == '0') {
             end--;
         }
         text[end] = 'Z';
@@ -56,19 +56,19 @@ final class InstantTexts {
                         parseDigits(text, 8, 10),
                         parseDigits(text, 11, 13),
                         parseDigits(text, 14, 16),
-                        parseDigits(text, 17, POINT),
-                        parseDigits(text, POINT + 1, FORM.length()))
+                        parseDigits(text, 17, DECIMAL_POINT_INDEX),
+                        parseDigits(text, DECIMAL_POINT_INDEX + 1, TEMPLATE.length()))
                 .toInstant(ZoneOffset.UTC);
     }
 
     private static boolean matchesUtcTemplate(String text) {
         int end = text.length() - 1;
-        boolean isUsual = end >= POINT && end <= FORM.length() && text.charAt(end) == 'Z';
-        for (int at = 0; isUsual && at < end; at++) {
+        boolean matches = end >= DECIMAL_POINT_INDEX && end <= TEMPLATE.length() && text.charAt(end) == 'Z';
+        for (int at = 0; matches && at < end; at++) {
             char found = text.charAt(at);
-            isUsual = FORM.charAt(at) == '0' ? found >= '0' && found <= '9' : found == FORM.charAt(at);
+            matches = TEMPLATE.charAt(at) == '0' ? found >= '0' && found <= '9' : found == TEMPLATE.charAt(at);
         }
-        return isUsual;
+        return matches;
     }
 
     /// Missing digits of the fraction count as zeros.

@@ -19,10 +19,10 @@ import java.util.TreeMap;
 /// @param entries first the top, whose path is empty; each other one comes after its directory
 public record PackedFiles(List<Entry> entries) {
     /// Each file takes a page of a node's memory, however small it is.
-    public static final int MOST_ENTRIES = 2000;
+    public static final int ENTRIES_MAX = 2000;
 
-    private static final byte[] BEGINNING = "\0panal files 1\n".getBytes(UTF_8);
-    private static final int PERMISSIONS = 0777;
+    private static final byte[] MAGIC = "\0panal files 1\n".getBytes(UTF_8);
+    private static final int PERMISSION_MASK = 0777;
 
     public enum Kind {
         DIRECTORY,
@@ -54,13 +54,13 @@ public record PackedFiles(List<Entry> entries) {
     /// @throws IllegalArgumentException if the entries are not one tree
     public PackedFiles {
         entries = List.copyOf(entries);
-        if (entries.isEmpty() || entries.size() > MOST_ENTRIES) {
+        if (entries.isEmpty() || entries.size() > ENTRIES_MAX) {
             throw corruptionError("they have %d entries".formatted(entries.size()));
         }
         Map<String, Kind> seen = new TreeMap<>();
         for (Entry entry : entries) {
             boolean fits = seen.isEmpty() ? entry.path().isEmpty() && entry.kind() != Kind.LINK : isValidChild(entry, seen);
-            if (!fits || (entry.mode() & ~PERMISSIONS) != 0 || seen.put(entry.path(), entry.kind()) != null) {
+            if (!fits || (entry.mode() & ~PERMISSION_MASK) != 0 || seen.put(entry.path(), entry.kind()) != null) {
                 throw corruptionError("the entry \"%s\" is not allowed".formatted(entry.path()));
             }
         }
@@ -80,7 +80,7 @@ public record PackedFiles(List<Entry> entries) {
     }
 
     public static boolean isPacked(byte[] content) {
-        return Arrays.equals(content, 0, Math.min(content.length, BEGINNING.length), BEGINNING, 0, BEGINNING.length);
+        return Arrays.equals(content, 0, Math.min(content.length, MAGIC.length), MAGIC, 0, MAGIC.length);
     }
 
     /// @return empty for the content of an ordinary config or secret
@@ -89,7 +89,7 @@ public record PackedFiles(List<Entry> entries) {
         if (!isPacked(content)) {
             return Optional.empty();
         }
-        ByteBuffer in = ByteBuffer.wrap(content).position(BEGINNING.length);
+        ByteBuffer in = ByteBuffer.wrap(content).position(MAGIC.length);
         List<Entry> entries = new ArrayList<>();
         try {
             while (in.hasRemaining()) {
@@ -129,8 +129,8 @@ public record PackedFiles(List<Entry> entries) {
 
     public byte[] serialize() {
         ByteBuffer out = ByteBuffer.allocate(
-                BEGINNING.length + entries.stream().mapToInt(Entry::bytes).sum());
-        out.put(BEGINNING);
+                MAGIC.length + entries.stream().mapToInt(Entry::bytes).sum());
+        out.put(MAGIC);
         for (Entry entry : entries) {
             byte[] path = entry.path().getBytes(UTF_8);
             out.putInt(path.length).put(path).put(encodeKind(entry.kind())).putInt(entry.mode());

@@ -14,20 +14,20 @@ import tools.jackson.databind.deser.std.StdValueInstantiator;
 final class RecordConstructors extends ValueInstantiators.Base {
     @Override
     public ValueInstantiator modifyValueInstantiator(
-            DeserializationConfig configuration, BeanDescription.Supplier type, ValueInstantiator usual) {
-        return usual instanceof StdValueInstantiator known
+            DeserializationConfig configuration, BeanDescription.Supplier type, ValueInstantiator defaultInstantiator) {
+        return defaultInstantiator instanceof StdValueInstantiator known
                         && known.canCreateFromObjectWith()
                         && known.getWithArgsCreator().getAnnotated() instanceof Constructor<?> constructor
                         && constructor.trySetAccessible()
                 ? new ReflectiveInstantiator(known, constructor)
-                : usual;
+                : defaultInstantiator;
     }
 
     private static final class ReflectiveInstantiator extends StdValueInstantiator {
         private final Constructor<?> constructor;
 
-        ReflectiveInstantiator(StdValueInstantiator usual, Constructor<?> constructor) {
-            super(usual);
+        ReflectiveInstantiator(StdValueInstantiator defaultInstantiator, Constructor<?> constructor) {
+            super(defaultInstantiator);
             this.constructor = constructor;
         }
 

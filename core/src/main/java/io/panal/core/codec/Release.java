@@ -73,23 +73,23 @@ public final class Release {
         }
     }
 
-    private static void collectSinceVersions(Object value, Set<String> marks) {
+    private static void collectSinceVersions(Object value, Set<String> versions) {
         if (value instanceof Optional<?> optional) {
-            optional.ifPresent(element -> collectSinceVersions(element, marks));
+            optional.ifPresent(element -> collectSinceVersions(element, versions));
         } else if (value instanceof Collection<?> elements) {
-            elements.forEach(element -> collectSinceVersions(element, marks));
+            elements.forEach(element -> collectSinceVersions(element, versions));
         } else if (value instanceof Map<?, ?> map) {
-            collectSinceVersions(map.values(), marks);
+            collectSinceVersions(map.values(), versions);
         } else if (value instanceof Record record && MAY_BE_NEWER.get(record.getClass())) {
             Optional.ofNullable(record.getClass().getAnnotation(Since.class))
                     .map(Since::value)
-                    .ifPresent(marks::add);
+                    .ifPresent(versions::add);
             for (RecordComponent component : COMPONENTS.get(record.getClass())) {
                 nonDefaultValue(component, record).ifPresent(held -> {
                     Optional.ofNullable(component.getAnnotation(Since.class))
                             .map(Since::value)
-                            .ifPresent(marks::add);
-                    collectSinceVersions(held, marks);
+                            .ifPresent(versions::add);
+                    collectSinceVersions(held, versions);
                 });
             }
         }

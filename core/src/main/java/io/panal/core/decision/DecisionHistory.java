@@ -28,14 +28,14 @@ public final class DecisionHistory {
     /// Has each category's entries by owner (a stack, a node or an address), oldest first.
     private final TreePMap<Category, TreePMap<String, List<SequencedEntry>>> categories;
 
-    private final long additions;
+    private final long nextSequenceNumber;
 
     /// The number orders the entries, because the clocks of two leaders may differ.
     private record SequencedEntry(long number, DecisionEntry entry) {}
 
     private DecisionHistory(TreePMap<Category, TreePMap<String, List<SequencedEntry>>> categories, long additions) {
         this.categories = categories;
-        this.additions = additions;
+        this.nextSequenceNumber = additions;
     }
 
     /// Returns all entries in the order of their last decisions.
@@ -93,9 +93,9 @@ public final class DecisionHistory {
         String owner = ownerOf(category, entry.summary().subject());
         List<SequencedEntry> entries = new ArrayList<>(ownersIn(category).getOrDefault(owner, List.of()));
         boolean continuesSeries = entries.removeIf(stored -> stored.entry().isSameSeries(entry));
-        entries.add(new SequencedEntry(additions, entry));
+        entries.add(new SequencedEntry(nextSequenceNumber, entry));
         var owners = ownersIn(category).plus(owner, entries);
-        return new DecisionHistory(categories.plus(category, continuesSeries ? owners : trim(owners)), additions + 1);
+        return new DecisionHistory(categories.plus(category, continuesSeries ? owners : trim(owners)), nextSequenceNumber + 1);
     }
 
     /// Removes one entry from a category that exceeds its limit.

@@ -31,7 +31,7 @@ public final class ExpansionBudget {
     private static final int STACK_FILES_BYTES_MAX = 128 << 20;
 
     private static final int NAME_TEMPLATE_CHARACTERS_MAX = 256;
-    private static final Pattern REPETITION = Pattern.compile("\\{\\{[-\\s]*(range|template|block)\\b");
+    private static final Pattern REPEATING_ACTION = Pattern.compile("\\{\\{[-\\s]*(range|template|block)\\b");
 
     private ExpansionBudget() {}
 
@@ -105,7 +105,7 @@ public final class ExpansionBudget {
                                 .map(Map.Entry::getValue))
                 .filter(text -> text.contains("{{"))
                 .anyMatch(text -> text.length() > NAME_TEMPLATE_CHARACTERS_MAX
-                        || REPETITION.matcher(text).find());
+                        || REPEATING_ACTION.matcher(text).find());
     }
 
     private static String describeTemplates(int bytesMax) {
@@ -156,18 +156,18 @@ public final class ExpansionBudget {
 
     /// Adds up a size over the live tasks of the stored service with this spec's name.
     private static long totalOverLiveTasks(ServiceSpec spec, View view, ToLongFunction<Revision> bytesOfTask) {
-        long sum = 0;
+        long total = 0;
         for (Revision revision : view.serviceNamed(spec.name())
                 .map(stored -> view.revisionsOf(stored.id()))
                 .orElse(List.of())) {
             long bytes = bytesOfTask.applyAsLong(revision);
-            sum += bytes == 0
+            total += bytes == 0
                     ? 0
                     : bytes
                             * view.tasksFrom(revision.id()).stream()
                                     .filter(Task::isLive)
                                     .count();
         }
-        return sum;
+        return total;
     }
 }

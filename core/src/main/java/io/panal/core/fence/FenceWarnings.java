@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 
 /// What a deployment says about a fence, or about the lack of one. Each sentence names the label.
 public final class FenceWarnings {
-    private static final Pattern SHARED_TYPE = Pattern.compile(
+    private static final Pattern SHARED_FILE_SYSTEM = Pattern.compile(
             "(fuse\\.)?(nfs4?|cifs|smb3|ceph|ceph-fuse|glusterfs|lustre|gfs2|ocfs2|beegfs|9p|virtiofs|sshfs|rclone|s3fs|juicefs|seaweedfs|mfs|moosefs|davfs)");
-    private static final Pattern ONE_NODE = Pattern.compile("\\s*node\\.(id|hostname)\\s*==.*");
+    private static final Pattern SINGLE_NODE_CONSTRAINT = Pattern.compile("\\s*node\\.(id|hostname)\\s*==.*");
     private static final List<String> UNSHARED_TYPES = List.of("", "none", "tmpfs", "ramfs", "overlay");
 
     private FenceWarnings() {}
@@ -45,7 +45,7 @@ public final class FenceWarnings {
                                         ? Optional.of(mount.source())
                                         : VolumeUse.boundPath(VolumeUse.driverOptions(mount)))
                                 .filter(path -> path.matches("/[^\\x00]*")
-                                        && SHARED_TYPE
+                                        && SHARED_FILE_SYSTEM
                                                 .matcher(typeOf.apply(path))
                                                 .matches())
                                 .isPresent())
@@ -82,7 +82,7 @@ public final class FenceWarnings {
                 || spec.scalePolicy().filter(policy -> policy.max() > 1).isPresent()
                 || spec.taskTemplate().placement().stream()
                         .flatMap(placement -> placement.constraints().stream())
-                        .anyMatch(ONE_NODE.asMatchPredicate())) {
+                        .anyMatch(SINGLE_NODE_CONSTRAINT.asMatchPredicate())) {
             return Optional.empty();
         }
         return spec.mounts().stream()

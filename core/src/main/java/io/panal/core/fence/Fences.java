@@ -71,7 +71,7 @@ public final class Fences {
     /// Whether the node's release knows fences.
     public static boolean isSupportedBy(Node node) {
         return node.description()
-                .filter(said -> Release.isOlder(said.engine().engineVersion(), RELEASE))
+                .filter(description -> Release.isOlder(description.engine().engineVersion(), RELEASE))
                 .isEmpty();
     }
 

@@ -29,9 +29,9 @@ final class AddressProblems {
 
     private final MovingAddress address;
     private final Cluster cluster;
-    private final List<Node> group;
+    private final List<Node> vrrpGroup;
     private final List<Node> candidates;
-    private final List<Node> living;
+    private final List<Node> liveCandidates;
     private final List<Node> holders;
 
     /// @param condition its cause lacks the address
@@ -42,31 +42,31 @@ final class AddressProblems {
     AddressProblems(MovingAddress address, View view) {
         this.address = address;
         cluster = view.cluster().orElseThrow();
-        group = AddressCandidates.group(address, view);
+        vrrpGroup = AddressCandidates.group(address, view);
         candidates = AddressCandidates.of(address, view);
-        living = candidates.stream().filter(node -> !node.isDown()).toList();
+        liveCandidates = candidates.stream().filter(node -> !node.isDown()).toList();
         holders = findHolders();
     }
 
-    static List<Problem> of(Observation seen) {
-        return seen.view().movingAddresses().stream()
-                .flatMap(address -> new AddressProblems(address, seen.view()).problems(seen).stream())
+    static List<Problem> of(Observation observation) {
+        return observation.view().movingAddresses().stream()
+                .flatMap(address -> new AddressProblems(address, observation.view()).problems(observation).stream())
                 .toList();
     }
 
     /// The newest last. A node without a daemon still holds the address if another one hears it.
     private List<Node> findHolders() {
-        List<Node> claiming = group.stream()
+        List<Node> claiming = vrrpGroup.stream()
                 .filter(node -> reportedState(node).heldSince().isPresent())
                 .sorted(Comparator.comparing(node -> reportedState(node).heldSince().orElseThrow()))
                 .toList();
         List<Node> ready = claiming.stream()
                 .filter(node -> node.status().state() == Node.State.READY)
                 .toList();
-        if (!ready.isEmpty() || living.stream().noneMatch(node -> reportedState(node).isReady())) {
+        if (!ready.isEmpty() || liveCandidates.stream().noneMatch(node -> reportedState(node).isReady())) {
             return ready;
         }
-        return Stream.concat(claiming.reversed().stream(), group.stream().filter(Node::isDown))
+        return Stream.concat(claiming.reversed().stream(), vrrpGroup.stream().filter(Node::isDown))
                 .limit(1)
                 .toList();
     }
@@ -79,36 +79,36 @@ final class AddressProblems {
 
     AddressStatus status() {
         Optional<Node> holder = holders.reversed().stream().findFirst();
-        boolean isStarting = living.stream()
+        boolean isStarting = liveCandidates.stream()
                 .map(this::reportedState)
                 .anyMatch(state -> !state.isReady() && state.error().isEmpty());
         String faults = faults().stream().map(fault -> fault.condition().cause()).collect(Collectors.joining("; "));
-        String well = isStarting ? "starting" : "ok";
+        String healthyStatus = isStarting ? "starting" : "ok";
         return new AddressStatus(
                 address.address(),
                 holder.map(Node::hostname).orElse(""),
                 holder.flatMap(node -> reportedState(node).heldSince()),
-                living.stream().map(Node::hostname).sorted().toList(),
+                liveCandidates.stream().map(Node::hostname).sorted().toList(),
                 address.constraints(),
                 address.hook(),
                 !isStarting && holders.size() == 1 && reportedState(holders.getFirst()).isReady(),
-                faults.isEmpty() ? well : faults);
+                faults.isEmpty() ? healthyStatus : faults);
     }
 
-    private List<Problem> problems(Observation seen) {
+    private List<Problem> problems(Observation observation) {
         var object = new Problem.Subject("address", address.address(), address.address());
         List<Problem> found = new ArrayList<>();
         if (address.exposesHook()) {
-            found.add(Problem.of(object, describeExposedHook(seen)));
+            found.add(Problem.of(object, describeExposedHook(observation)));
         }
         for (Fault fault : faults()) {
             Instant since = fault.witnesses().stream()
                     .map(node -> node.meta().updatedAt())
                     .reduce(cluster.meta().updatedAt(), BinaryOperator.maxBy(Comparator.naturalOrder()));
-            if (fault.grace().isZero() || seen.hasLasted(since, fault.grace())) {
+            if (fault.grace().isZero() || observation.hasLasted(since, fault.grace())) {
                 String cause = "address %s: %s"
                         .formatted(address.address(), fault.condition().cause());
-                found.add(Problem.of(object, fault.condition().withCause(cause).withSince(seen.toWallClock(since)))
+                found.add(Problem.of(object, fault.condition().withCause(cause).withSince(observation.toWallClock(since)))
                         .withRootCause(fault.culprit()));
             }
         }
@@ -116,14 +116,14 @@ final class AddressProblems {
     }
 
     /// Describes an address of release 0.3.0. An upgrade keeps its candidates, because it might lose its holder.
-    private Condition describeExposedHook(Observation seen) {
+    private Condition describeExposedHook(Observation observation) {
         List<Node> workers =
                 candidates.stream().filter(node -> !node.isManager()).toList();
         return new Condition(
                 Kind.NETWORKS,
                 "hook",
                 workers.isEmpty() ? Condition.Severity.NOTE : Condition.Severity.WARNING,
-                seen.toWallClock(cluster.meta().updatedAt()),
+                observation.toWallClock(cluster.meta().updatedAt()),
                 "address %s: workers get its hook's secret%s"
                         .formatted(
                                 address.address(),
@@ -135,19 +135,19 @@ final class AddressProblems {
         List<Fault> found = new ArrayList<>();
         Optional<Node> lost = candidates.stream().filter(Node::isDown).findFirst();
         if (holders.isEmpty()) {
-            Condition none = living.isEmpty()
+            Condition none = liveCandidates.isEmpty()
                     ? Condition.critical(
                             Kind.NETWORKS, "no holder, because no node that is up is a candidate", addCandidateRemedy(lost))
                     : Condition.critical(
                             Kind.NETWORKS,
-                            "no holder among " + names(living),
+                            "no holder among " + names(liveCandidates),
                             "on these nodes, read the file addresses/%s/log in /run/panal"
                                     .formatted(address.address()));
             found.add(new Fault(
                     none.withSubject("holder"),
                     candidates,
-                    living.isEmpty() ? Duration.ZERO : GRACE,
-                    living.isEmpty() ? lost : Optional.empty()));
+                    liveCandidates.isEmpty() ? Duration.ZERO : GRACE,
+                    liveCandidates.isEmpty() ? lost : Optional.empty()));
         }
         if (holders.size() > 1) {
             Condition several = Condition.critical(
@@ -162,19 +162,19 @@ final class AddressProblems {
                     .orElse(DEFAULT_HEARTBEAT);
             found.add(new Fault(several.withSubject("holders"), holders, heartbeat.multipliedBy(4), Optional.empty()));
         }
-        living.stream()
+        liveCandidates.stream()
                 .filter(node -> !reportedState(node).error().isEmpty())
                 .map(this::nodeErrorFault)
                 .forEach(found::add);
-        living.stream().flatMap(this::blockedPorts).forEach(found::add);
+        liveCandidates.stream().flatMap(this::blockedPorts).forEach(found::add);
         // Several holders see each other's MACs.
         if (holders.size() == 1) {
             findAddressConflict(holders.getFirst()).ifPresent(found::add);
         }
-        if (living.size() == 1) {
+        if (liveCandidates.size() == 1) {
             Condition single = Condition.warning(
-                    Kind.NETWORKS, "a single candidate, so it is lost with " + names(living), addCandidateRemedy(lost));
-            found.add(new Fault(single.withSubject("candidates"), group, Duration.ZERO, lost));
+                    Kind.NETWORKS, "a single candidate, so it is lost with " + names(liveCandidates), addCandidateRemedy(lost));
+            found.add(new Fault(single.withSubject("candidates"), vrrpGroup, Duration.ZERO, lost));
         }
         return found;
     }
@@ -183,7 +183,7 @@ final class AddressProblems {
     private Stream<Fault> blockedPorts(Node node) {
         return reportedState(node).blockedPorts().stream()
                 .filter(blocked -> blocked.isHttps()
-                        || !living.stream().allMatch(other -> reportedState(other).blocks(blocked.port())))
+                        || !liveCandidates.stream().allMatch(other -> reportedState(other).blocks(blocked.port())))
                 .map(blocked -> {
                     String cause = "on %s, %s".formatted(node.hostname(), blocked.describe());
                     String remedy = "on that node, find the rule with `nft list ruleset`, and let the port pass";
@@ -209,18 +209,18 @@ final class AddressProblems {
 
     private Fault nodeErrorFault(Node node) {
         String cause = "on %s, %s".formatted(node.hostname(), reportedState(node).error());
-        String cure = Remedy.REMOVE_PROXY_CAUSE.text();
-        Condition what = holders.contains(node)
-                ? Condition.critical(Kind.NETWORKS, cause, cure)
-                : Condition.warning(Kind.NETWORKS, cause, cure);
-        return new Fault(what.withSubject(node.id().value()), List.of(node), GRACE, Optional.empty());
+        String remedy = Remedy.REMOVE_PROXY_CAUSE.text();
+        Condition condition = holders.contains(node)
+                ? Condition.critical(Kind.NETWORKS, cause, remedy)
+                : Condition.warning(Kind.NETWORKS, cause, remedy);
+        return new Fault(condition.withSubject(node.id().value()), List.of(node), GRACE, Optional.empty());
     }
 
     private String addCandidateRemedy(Optional<Node> lost) {
         String constraints =
                 address.constraints().isEmpty() ? "" : " that meets " + String.join(" and ", address.constraints());
         return lost.map(node -> "start node " + node.hostname())
-                .or(() -> group.stream()
+                .or(() -> vrrpGroup.stream()
                         .filter(node -> !candidates.contains(node))
                         .findFirst()
                         .map(node -> "run `docker node update --availability active %s`".formatted(node.id())))

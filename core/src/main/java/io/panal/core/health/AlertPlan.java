@@ -38,19 +38,19 @@ public final class AlertPlan {
     static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
     /// A service that fails so long after its node was not in the node's message.
-    private static final Duration AFTERMATH = Duration.ofSeconds(45);
+    private static final Duration CONSEQUENCE_WINDOW = Duration.ofSeconds(45);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
-    private final Duration began;
-    private final Map<String, Problem> open = new LinkedHashMap<>();
+    private final Duration startedAt;
+    private final Map<String, Problem> openAlerts = new LinkedHashMap<>();
     private final Map<String, Duration> firstSeen = new TreeMap<>();
     private final Map<String, Duration> lastSeen = new TreeMap<>();
-    private final Map<String, Duration> worseSince = new TreeMap<>();
+    private final Map<String, Duration> criticalSince = new TreeMap<>();
     private final Map<String, Duration> sentAt = new TreeMap<>();
     private final Map<String, Duration> refusedAt = new TreeMap<>();
-    private Optional<Duration> triedAt = Optional.empty();
-    private String error;
+    private Optional<Duration> lastAttemptAt = Optional.empty();
+    private String lastDeliveryError;
     private Optional<Instant> deliveredAt;
 
     /// Why a message has not arrived.
@@ -59,9 +59,9 @@ public final class AlertPlan {
     public record Failure(String reason, boolean isRefusal) {}
 
     public AlertPlan(Receiver receiver, Duration now) {
-        began = now;
-        receiver.sentAlerts().problems().forEach(problem -> open.put(problem.id(), problem));
-        error = receiver.sentAlerts().error();
+        startedAt = now;
+        receiver.sentAlerts().problems().forEach(problem -> openAlerts.put(problem.id(), problem));
+        lastDeliveryError = receiver.sentAlerts().error();
         deliveredAt = receiver.sentAlerts().deliveredAt();
     }
 
@@ -75,17 +75,17 @@ public final class AlertPlan {
         List<Problem> causes = limitWarnings(rootCauses(real));
         updateSeenTimes(real, causes, now);
         List<Problem> worse = findEscalations(causes, now);
-        if (!error.isEmpty() && !hasElapsedSinceAttempt(RETRY_DELAY, now)) {
+        if (!lastDeliveryError.isEmpty() && !hasElapsedSinceAttempt(RETRY_DELAY, now)) {
             return Optional.empty();
         }
         if (receiver.format() == AlertFormat.PING) {
             boolean isStuck = real.stream()
                     .anyMatch(problem -> problem.kind() == Kind.LEADER && problem.severity() == Severity.CRITICAL);
-            boolean isDue = !error.isEmpty() || hasElapsedSinceAttempt(receiver.period(), now);
+            boolean isDue = !lastDeliveryError.isEmpty() || hasElapsedSinceAttempt(receiver.period(), now);
             return isDue && !isStuck ? Optional.of(AlertMessage.EMPTY) : Optional.empty();
         }
         Stream<Problem> fresh = causes.stream()
-                .filter(problem -> !open.containsKey(problem.id())
+                .filter(problem -> !openAlerts.containsKey(problem.id())
                         && now.minus(firstSeen.getOrDefault(problem.id(), now)).compareTo(receiver.period()) >= 0);
         List<Problem> consequences =
                 real.stream().filter(problem -> !problem.follows().isEmpty()).toList();
@@ -94,22 +94,22 @@ public final class AlertPlan {
                 .sorted(Comparator.comparing(Problem::severity))
                 .toList()) {
             List<Problem> replaced =
-                    Optional.ofNullable(open.get(problem.id())).stream().toList();
+                    Optional.ofNullable(openAlerts.get(problem.id())).stream().toList();
             due.add(new AlertMessage(List.of(problem), List.of(), replaced, consequences));
         }
         List<AlertMessage> repetitions = new ArrayList<>();
-        for (Problem problem : open.values()) {
+        for (Problem problem : openAlerts.values()) {
             Duration settling = problem.kind() == Kind.ROUTES ? ROUTE_SETTLING_TIME : SETTLING_TIME;
             Duration seenAt =
-                    lastSeen.getOrDefault(problem.id(), began.plus(settling).minus(RESOLVE_DELAY));
-            Duration age = now.minus(sentAt.getOrDefault(problem.id(), began.minus(REPEAT_INTERVAL)));
+                    lastSeen.getOrDefault(problem.id(), startedAt.plus(settling).minus(RESOLVE_DELAY));
+            Duration age = now.minus(sentAt.getOrDefault(problem.id(), startedAt.minus(REPEAT_INTERVAL)));
             if (now.minus(seenAt).compareTo(RESOLVE_DELAY) >= 0) {
                 due.add(new AlertMessage(List.of(), List.of(asResolved(problem, problems)), List.of(), consequences));
             } else if (receiver.format() == AlertFormat.ALERTMANAGER && age.compareTo(REPEAT_INTERVAL) >= 0) {
                 repetitions.add(new AlertMessage(List.of(), List.of(), List.of(problem), consequences));
             }
         }
-        repetitions.sort(Comparator.comparing(part -> sentAt.getOrDefault(problemId(part), began)));
+        repetitions.sort(Comparator.comparing(part -> sentAt.getOrDefault(problemId(part), startedAt)));
         due.addAll(repetitions);
         return combineParts(due, receiver.format());
     }
@@ -122,7 +122,7 @@ public final class AlertPlan {
         List<AlertMessage> untried =
                 parts.stream().filter(part -> !refusedAt.containsKey(problemId(part))).toList();
         if (untried.isEmpty()) {
-            return parts.stream().min(Comparator.comparing(part -> refusedAt.getOrDefault(problemId(part), began)));
+            return parts.stream().min(Comparator.comparing(part -> refusedAt.getOrDefault(problemId(part), startedAt)));
         }
         AlertMessage message = untried.getFirst();
         for (int at = 1; at < untried.size() && message.plus(untried.get(at)).fits(format); at++) {
@@ -138,13 +138,13 @@ public final class AlertPlan {
     /// Replaces the warnings that find no room by one that counts them.
     private List<Problem> limitWarnings(List<Problem> causes) {
         Problem rest = Problem.of(Problem.Subject.SWARM, Condition.warning(Kind.ALERTS, "", "see `panal doctor`"));
-        long warnings = open.values().stream()
+        long warnings = openAlerts.values().stream()
                 .filter(problem ->
                         problem.severity() == Severity.WARNING && !problem.id().equals(rest.id()))
                 .count();
         List<Problem> kept = new ArrayList<>();
         for (Problem problem : causes) {
-            if (problem.severity() == Severity.CRITICAL || open.containsKey(problem.id())) {
+            if (problem.severity() == Severity.CRITICAL || openAlerts.containsKey(problem.id())) {
                 kept.add(problem);
             } else if (warnings < WARNINGS_MAX) {
                 kept.add(problem);
@@ -163,11 +163,11 @@ public final class AlertPlan {
     private List<Problem> findEscalations(List<Problem> causes, Duration now) {
         List<Problem> worse = causes.stream()
                 .filter(problem -> problem.severity() == Severity.CRITICAL
-                        && open.getOrDefault(problem.id(), problem).severity() == Severity.WARNING)
+                        && openAlerts.getOrDefault(problem.id(), problem).severity() == Severity.WARNING)
                 .toList();
-        worseSince.keySet().retainAll(worse.stream().map(Problem::id).toList());
+        criticalSince.keySet().retainAll(worse.stream().map(Problem::id).toList());
         return worse.stream()
-                .filter(problem -> now.minus(worseSince.computeIfAbsent(problem.id(), _ -> now))
+                .filter(problem -> now.minus(criticalSince.computeIfAbsent(problem.id(), _ -> now))
                                 .compareTo(RESOLVE_DELAY)
                         >= 0)
                 .toList();
@@ -192,19 +192,19 @@ public final class AlertPlan {
                     Instant explained = problem.follows().isEmpty() ? null : named.get(problem.follows());
                     return explained == null
                             || (problem.kind() == Kind.SERVICES
-                                    && problem.since().isAfter(explained.plus(AFTERMATH)));
+                                    && problem.since().isAfter(explained.plus(CONSEQUENCE_WINDOW)));
                 })
                 .toList();
     }
 
     private void updateSeenTimes(List<Problem> all, List<Problem> causes, Duration now) {
         for (Problem problem : all) {
-            if (open.containsKey(problem.id())) {
+            if (openAlerts.containsKey(problem.id())) {
                 lastSeen.put(problem.id(), now);
             }
             if (problem.kind() == Kind.NODES) {
                 // The conditions of a node that is away are unknown, not cured.
-                open.values().stream()
+                openAlerts.values().stream()
                         .filter(sent ->
                                 sent.object().id().equals(problem.object().id()))
                         .forEach(sent -> lastSeen.put(sent.id(), now));
@@ -215,44 +215,44 @@ public final class AlertPlan {
             lastSeen.put(problem.id(), now);
         }
         lastSeen.entrySet()
-                .removeIf(seen -> !open.containsKey(seen.getKey())
+                .removeIf(seen -> !openAlerts.containsKey(seen.getKey())
                         && now.minus(seen.getValue()).compareTo(RESOLVE_DELAY) >= 0);
         firstSeen.keySet().retainAll(lastSeen.keySet());
     }
 
     private boolean hasElapsedSinceAttempt(Duration time, Duration now) {
-        return triedAt.filter(at -> now.minus(at).compareTo(time) < 0).isEmpty();
+        return lastAttemptAt.filter(at -> now.minus(at).compareTo(time) < 0).isEmpty();
     }
 
     /// @param clock the time of day
     public void onDelivered(AlertMessage message, Instant clock, Duration now) {
-        message.firing().forEach(problem -> open.put(problem.id(), problem));
+        message.firing().forEach(problem -> openAlerts.put(problem.id(), problem));
         message.resolved().forEach(problem -> {
-            open.remove(problem.id());
+            openAlerts.remove(problem.id());
             firstSeen.remove(problem.id());
         });
         message.problems().forEach(problem -> sentAt.put(problem.id(), now));
-        sentAt.keySet().retainAll(open.keySet());
+        sentAt.keySet().retainAll(openAlerts.keySet());
         if (deliveredAt.isEmpty()
-                || !error.isEmpty()
+                || !lastDeliveryError.isEmpty()
                 || !message.firing().isEmpty()
                 || !message.resolved().isEmpty()) {
             deliveredAt = Optional.of(clock.truncatedTo(ChronoUnit.SECONDS));
         }
-        error = "";
-        triedAt = Optional.of(now);
+        lastDeliveryError = "";
+        lastAttemptAt = Optional.of(now);
     }
 
     public void onDeliveryFailed(AlertMessage message, Failure failure, Duration now) {
         if (failure.isRefusal()) {
             message.problems().forEach(problem -> refusedAt.put(problem.id(), now));
         }
-        error = Printable.line(failure.reason(), 300);
-        triedAt = Optional.of(now);
+        lastDeliveryError = Printable.line(failure.reason(), 300);
+        lastAttemptAt = Optional.of(now);
     }
 
     /// What the next leader should know.
     public SentAlerts state() {
-        return new SentAlerts(open.values().stream().limit(STORED_MAX).toList(), error, deliveredAt);
+        return new SentAlerts(openAlerts.values().stream().limit(STORED_MAX).toList(), lastDeliveryError, deliveredAt);
     }
 }

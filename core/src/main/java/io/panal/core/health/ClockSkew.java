@@ -7,21 +7,21 @@ import java.time.Instant;
 /// behind, so a difference counts only when two heartbeats in a row agree on it.
 public final class ClockSkew {
     private static final Duration TOLERANCE = Duration.ofSeconds(10);
-    private static final Duration AGREEMENT = Duration.ofMillis(300);
+    private static final Duration SAMPLE_DIFFERENCE_MAX = Duration.ofMillis(300);
 
-    private Duration last = Duration.ZERO;
-    private Duration known = Duration.ZERO;
+    private Duration lastSample = Duration.ZERO;
+    private Duration confirmedSkew = Duration.ZERO;
 
     /// @return whole seconds, or zero if the difference is small. It stays the same until a clock is set
-    public Duration measure(Instant ofNode, Instant ofLeader) {
-        Duration ahead = Duration.between(ofLeader, ofNode);
+    public Duration measure(Instant nodeTime, Instant leaderTime) {
+        Duration ahead = Duration.between(leaderTime, nodeTime);
         if (ahead.abs().compareTo(TOLERANCE) < 0) {
-            known = Duration.ZERO;
-        } else if (ahead.minus(last).abs().compareTo(AGREEMENT) < 0
-                && ahead.minus(known).abs().compareTo(TOLERANCE) >= 0) {
-            known = Duration.ofSeconds(ahead.plusMillis(500).toSeconds());
+            confirmedSkew = Duration.ZERO;
+        } else if (ahead.minus(lastSample).abs().compareTo(SAMPLE_DIFFERENCE_MAX) < 0
+                && ahead.minus(confirmedSkew).abs().compareTo(TOLERANCE) >= 0) {
+            confirmedSkew = Duration.ofSeconds(ahead.plusMillis(500).toSeconds());
         }
-        last = ahead;
-        return known;
+        lastSample = ahead;
+        return confirmedSkew;
     }
 }

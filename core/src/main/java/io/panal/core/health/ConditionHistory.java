@@ -11,7 +11,7 @@ import java.util.Map;
 /// Turns what a node's checks find into what it reports. Each change is a write to the swarm's state, so a condition
 /// keeps its cause for a minute, unless its severity or its cure changes.
 public final class ConditionHistory {
-    private static final Duration REWORD_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration CAUSE_UPDATE_INTERVAL = Duration.ofMinutes(1);
 
     private record Entry(Condition condition, Duration firstSeenAt, Duration updatedAt) {}
 
@@ -24,7 +24,7 @@ public final class ConditionHistory {
         for (Condition fresh : found) {
             Entry known = entries.getOrDefault(fresh.key(), new Entry(fresh.withSince(now), uptime, uptime));
             boolean isAlike = isAlike(known.condition(), fresh)
-                    && uptime.minus(known.updatedAt()).compareTo(REWORD_INTERVAL) < 0;
+                    && uptime.minus(known.updatedAt()).compareTo(CAUSE_UPDATE_INTERVAL) < 0;
             next.putIfAbsent(
                     fresh.key(),
                     isAlike

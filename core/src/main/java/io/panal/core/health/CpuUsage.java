@@ -110,30 +110,30 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
                         Remedy.FIND_PROGRAMS.text());
     }
 
-    private static Condition shortageWarning(String cause, String cure) {
-        return Condition.warning(Kind.PROCESSES, "tasks wait for CPU time: " + cause, cure)
+    private static Condition shortageWarning(String cause, String remedy) {
+        return Condition.warning(Kind.PROCESSES, "tasks wait for CPU time: " + cause, remedy)
                 .withSubject(Condition.STALL);
     }
 
-    private Condition throttlingCondition(ContainerUsage tenant) {
+    private Condition throttlingCondition(ContainerUsage container) {
         String cause = "a task waits for CPU time at its own limit of about %s cores"
-                .formatted(formatCores(tenant.share().cores()));
-        String cure = Remedy.RAISE_SERVICE_CPU.text(
+                .formatted(formatCores(container.share().cores()));
+        String remedy = Remedy.RAISE_SERVICE_CPU.text(
                 formatCores(Math.min(
-                        capacity, Math.max(1, floorToPowerOfTwo(3 * tenant.share().cores())))),
-                tenant.service());
-        return (tenant.isServer()
-                        ? Condition.warning(Kind.SERVICES, cause, cure)
-                        : Condition.note(Kind.SERVICES, cause, cure))
-                .aboutService(tenant.service(), "processor");
+                        capacity, Math.max(1, floorToPowerOfTwo(3 * container.share().cores())))),
+                container.service());
+        return (container.isServer()
+                        ? Condition.warning(Kind.SERVICES, cause, remedy)
+                        : Condition.note(Kind.SERVICES, cause, remedy))
+                .aboutService(container.service(), "processor");
     }
 
     private static double totalCores(List<ContainerUsage> tenants) {
         return tenants.stream().mapToDouble(tenant -> tenant.share().cores()).sum();
     }
 
-    private static double floorToPowerOfTwo(double most) {
-        return Math.scalb(1.0, Math.getExponent(most));
+    private static double floorToPowerOfTwo(double value) {
+        return Math.scalb(1.0, Math.getExponent(value));
     }
 
     private static String formatCores(double count) {

@@ -28,14 +28,14 @@ final class FenceProblems {
 
     private FenceProblems() {}
 
-    static List<Problem> of(Observation seen) {
+    static List<Problem> of(Observation observation) {
         List<Problem> found = new ArrayList<>();
-        for (Service service : seen.view().services().all()) {
+        for (Service service : observation.view().services().all()) {
             (service.spec().isFenced()
-                            ? findUnconfirmedFence(service, seen)
-                                    .or(() -> findRecentLeaseExpiry(service, seen))
-                                    .or(() -> quorumNote(service, seen))
-                            : findMissingFence(service, seen))
+                            ? findUnconfirmedFence(service, observation)
+                                    .or(() -> findRecentLeaseExpiry(service, observation))
+                                    .or(() -> quorumNote(service, observation))
+                            : findMissingFence(service, observation))
                     .ifPresent(condition ->
                             found.add(Problem.of(Problem.Subject.of(service), condition.withSubject("fence"))));
         }
@@ -43,8 +43,8 @@ final class FenceProblems {
     }
 
     /// The stock client shows no warning for the services that a stack creates.
-    private static Optional<Condition> findMissingFence(Service service, Observation seen) {
-        if (seen.view().nodes().size() < 2) {
+    private static Optional<Condition> findMissingFence(Service service, Observation observation) {
+        if (observation.view().nodes().size() < 2) {
             return Optional.empty();
         }
         return FenceWarnings.findDoubleWriterRisk(service.spec(), FenceWarnings::hasSharedOptions)
@@ -55,30 +55,30 @@ final class FenceProblems {
                                         .formatted(
                                                 Label.FENCE.key(),
                                                 service.spec().name()))
-                        .withSince(seen.toWallClock(service.meta().createdAt())));
+                        .withSince(observation.toWallClock(service.meta().createdAt())));
     }
 
     /// The stock client has not shown this warning either.
-    private static Optional<Condition> quorumNote(Service service, Observation seen) {
+    private static Optional<Condition> quorumNote(Service service, Observation observation) {
         if (!service.spec().labels().containsKey(Deployment.STACK)
-                || seen.hasLasted(service.meta().createdAt(), NOTE_RETENTION)) {
+                || observation.hasLasted(service.meta().createdAt(), NOTE_RETENTION)) {
             return Optional.empty();
         }
         return Optional.of(Condition.note(
                         Kind.SERVICES,
-                        FenceWarnings.quorumWarning(service.spec(), seen.view()),
+                        FenceWarnings.quorumWarning(service.spec(), observation.view()),
                         "keep a majority of the managers running; this note goes after an hour")
-                .withSince(seen.toWallClock(service.meta().createdAt())));
+                .withSince(observation.toWallClock(service.meta().createdAt())));
     }
 
-    private static Optional<Condition> findUnconfirmedFence(Service service, Observation seen) {
-        View view = seen.view();
+    private static Optional<Condition> findUnconfirmedFence(Service service, Observation observation) {
+        View view = observation.view();
         Optional<Task> task = Stream.concat(
                         view.fencedTasksOfService(service.spec().name()).stream(),
                         view.tasksOf(service.id()).stream().filter(Task::isLive))
                 .filter(other -> other.isAssigned()
                         && !other.isLeased()
-                        && seen.hasLasted(other.meta().updatedAt(), CONFIRMATION_GRACE))
+                        && observation.hasLasted(other.meta().updatedAt(), CONFIRMATION_GRACE))
                 .findFirst();
         return task.flatMap(Task::nodeId)
                 .flatMap(view.nodes()::find)
@@ -91,13 +91,13 @@ final class FenceProblems {
                                                 .formatted(node.id())
                                         : "upgrade that node and all managers to Panal %s; if they run it, read that node's log"
                                                 .formatted(Fences.RELEASE))
-                        .withSince(seen.toWallClock(task.orElseThrow().meta().updatedAt())));
+                        .withSince(observation.toWallClock(task.orElseThrow().meta().updatedAt())));
     }
 
-    private static Optional<Condition> findRecentLeaseExpiry(Service service, Observation seen) {
-        return seen.view().tasksOf(service.id()).stream()
+    private static Optional<Condition> findRecentLeaseExpiry(Service service, Observation observation) {
+        return observation.view().tasksOf(service.id()).stream()
                 .filter(task -> task.status().hasReason(TaskStatus.Reason.LEASE_ENDED)
-                        && !seen.hasLasted(task.status().timestamp(), NOTE_RETENTION))
+                        && !observation.hasLasted(task.status().timestamp(), NOTE_RETENTION))
                 .max(Comparator.comparing(task -> task.status().timestamp()))
                 .map(task -> Condition.note(
                                 Kind.SERVICES,
@@ -105,11 +105,11 @@ final class FenceProblems {
                                         .formatted(
                                                 service.spec().name(),
                                                 task.nodeId()
-                                                        .flatMap(seen.view().nodes()::find)
+                                                        .flatMap(observation.view().nodes()::find)
                                                         .map(Node::hostname)
                                                         .orElse("its node"),
                                                 Fences.LEASE.toSeconds()),
                                 "if that node was not lost, check its daemon, its network and the managers; this note goes after an hour")
-                        .withSince(seen.toWallClock(task.status().timestamp())));
+                        .withSince(observation.toWallClock(task.status().timestamp())));
     }
 }

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 final class LabelProblems {
     private LabelProblems() {}
 
-    static List<Problem> of(Observation seen) {
-        View view = seen.view();
+    static List<Problem> of(Observation observation) {
+        View view = observation.view();
         List<Problem> found = new ArrayList<>();
         Stream.of(
                         view.table(Kind.CLUSTER),
@@ -39,13 +39,13 @@ final class LabelProblems {
                 .<Stored<?>>flatMap(table -> table.all().stream())
                 .forEach(object -> LabelErrors.of(object).stream()
                         .findFirst()
-                        .ifPresent(error -> found.add(problem(object, error, seen))));
-        view.volumesMounted().forEach(volume -> ofVolume(volume, seen).ifPresent(found::add));
+                        .ifPresent(error -> found.add(problem(object, error, observation))));
+        view.volumesMounted().forEach(volume -> ofVolume(volume, observation).ifPresent(found::add));
         return found;
     }
 
-    private static Optional<Problem> ofVolume(String volume, Observation seen) {
-        View view = seen.view();
+    private static Optional<Problem> ofVolume(String volume, Observation observation) {
+        View view = observation.view();
         List<VolumeUse> uses = new ArrayList<>();
         List<Service> services = new ArrayList<>();
         for (Mounts.User user : view.mounts().usersOf(volume)) {
@@ -53,7 +53,7 @@ final class LabelProblems {
             for (VolumeUse use : user.uses()) {
                 Optional<LabelError> unsaved = findIneffectiveBackupSchedule(use, user, view);
                 if (unsaved.isPresent()) {
-                    return Optional.of(problem(service, unsaved.get(), seen));
+                    return Optional.of(problem(service, unsaved.get(), observation));
                 }
                 if (LabelErrors.hasSettings(use.labels())) {
                     uses.add(use);
@@ -66,7 +66,7 @@ final class LabelProblems {
                     .map(service -> service.spec().name())
                     .distinct()
                     .toList();
-            return problem(services.getLast(), error.withPart(error.part() + " of " + Problems.summarizeNames(names)), seen);
+            return problem(services.getLast(), error.withPart(error.part() + " of " + Problems.summarizeNames(names)), observation);
         });
     }
 
@@ -82,7 +82,7 @@ final class LabelProblems {
                 : Optional.empty();
     }
 
-    private static Problem problem(Stored<?> object, LabelError error, Observation seen) {
+    private static Problem problem(Stored<?> object, LabelError error, Observation observation) {
         String name = switch (object) {
             case Service service -> "service " + service.spec().name();
             case Secret secret -> "secret " + secret.spec().name();
@@ -91,11 +91,11 @@ final class LabelProblems {
             case Node node -> "node " + node.hostname();
             case Stored<?> _ -> "the swarm";
         };
-        Condition wrong = Condition.warning(
+        Condition warning = Condition.warning(
                         Condition.Kind.LABELS, name + ": " + error.message(), "correct the label, or remove it")
                 .withSubject(name + "/" + error.part())
-                .withSince(seen.toWallClock(object.meta().updatedAt()));
+                .withSince(observation.toWallClock(object.meta().updatedAt()));
         return Problem.of(
-                object instanceof Service service ? Problem.Subject.of(service) : Problem.Subject.SWARM, wrong);
+                object instanceof Service service ? Problem.Subject.of(service) : Problem.Subject.SWARM, warning);
     }
 }

@@ -27,28 +27,28 @@ final class MemberProblems {
 
     private MemberProblems() {}
 
-    static List<Problem> of(Observation seen) {
-        return seen.view().services().all().stream()
+    static List<Problem> of(Observation observation) {
+        return observation.view().services().all().stream()
                 .filter(service -> service.spec().maxUnavailable().isPresent())
                 .flatMap(
-                        service -> Stream.concat(findLongBudgetWait(service, seen).stream(), findMajorityOnOneNode(service, seen).stream()))
+                        service -> Stream.concat(findLongBudgetWait(service, observation).stream(), findMajorityOnOneNode(service, observation).stream()))
                 .toList();
     }
 
-    private static Optional<Problem> findLongBudgetWait(Service service, Observation seen) {
-        return BudgetWaits.at(seen.now().plus(seen.ahead()), service, seen.view()).stream()
-                .filter(wait -> isLasting(wait, service, seen))
+    private static Optional<Problem> findLongBudgetWait(Service service, Observation observation) {
+        return BudgetWaits.at(observation.now().plus(observation.ahead()), service, observation.view()).stream()
+                .filter(wait -> isLasting(wait, service, observation))
                 .min(Comparator.comparing(Wait::kind))
-                .map(wait -> problem(wait, service, seen));
+                .map(wait -> problem(wait, service, observation));
     }
 
     /// Backups wait for each other by design; one that is overdue is its volume's problem. A drain gets no grace,
     /// because its user is about to switch the node off.
-    private static boolean isLasting(Wait wait, Service service, Observation seen) {
+    private static boolean isLasting(Wait wait, Service service, Observation observation) {
         return wait.awaited().isTransient()
                 ? wait.kind() != DisruptionKind.BACKUP
-                        && seen.hasLasted(waitStart(wait, service), START_GRACE.plus(DisruptionBudget.monitorPeriod(service)))
-                : wait.kind() == DisruptionKind.DRAIN || seen.hasLasted(waitStart(wait, service), GRACE);
+                        && observation.hasLasted(waitStart(wait, service), START_GRACE.plus(DisruptionBudget.monitorPeriod(service)))
+                : wait.kind() == DisruptionKind.DRAIN || observation.hasLasted(waitStart(wait, service), GRACE);
     }
 
     private static Instant waitStart(Wait wait, Service service) {
@@ -56,28 +56,28 @@ final class MemberProblems {
                 List.of(wait.since(), wait.awaited().since(), service.meta().updatedAt()));
     }
 
-    private static Problem problem(Wait wait, Service service, Observation seen) {
+    private static Problem problem(Wait wait, Service service, Observation observation) {
         String name = service.spec().name();
         int raised = service.spec().maxUnavailable().orElseThrow() + 1;
-        int members = Members.of(service, seen.view()).size();
+        int members = Members.of(service, observation.view()).size();
         String condition = 2 * raised >= members ? "needs no majority of its members" : "may lose one more";
         String otherwise = wait.kind() == DisruptionKind.BACKUP
                 ? "a backup by %s needs no pause".formatted(Label.BACKUP_DUMP)
                 : "only if the service %s, run `docker service update -d --label-add %s=%d %s`, and set it back later"
                         .formatted(condition, Label.MAX_UNAVAILABLE, raised, name);
-        Condition what = Condition.warning(
+        Condition warning = Condition.warning(
                 Condition.Kind.SERVICES,
                 "service %s: %s".formatted(name, wait.sentence()),
                 (wait.kind() == DisruptionKind.DRAIN ? "leave the drained node running, and " : "") + "bring that task back; "
                         + otherwise);
         return Problem.of(
                         Problem.Subject.of(service),
-                        what.withSubject("budget").withSince(seen.toWallClock(waitStart(wait, service))))
+                        warning.withSubject("budget").withSince(observation.toWallClock(waitStart(wait, service))))
                 .withRootCause(wait.awaited().node().filter(NodeProblems::isUnexpectedlyDown));
     }
 
-    private static Optional<Problem> findMajorityOnOneNode(Service service, Observation seen) {
-        View view = seen.view();
+    private static Optional<Problem> findMajorityOnOneNode(Service service, Observation observation) {
+        View view = observation.view();
         long replicas = service.spec().replicas();
         var crowded = Members.countByNode(service, view).entrySet().stream()
                 .filter(node -> replicas > 1 && 2L * node.getValue() > replicas)
@@ -92,16 +92,16 @@ final class MemberProblems {
                         crowded.get().getValue(),
                         replicas,
                         VolumeWaits.hostname(crowded.get().getKey(), view));
-        String cure = "when another node can take one, `panal node rebalance %s` moves it there".formatted(name);
+        String remedy = "when another node can take one, `panal node rebalance %s` moves it there".formatted(name);
         Instant since = Members.of(service, view).values().stream()
                 .filter(task -> task.nodeId().equals(Optional.of(crowded.get().getKey())))
                 .map(task -> task.meta().createdAt())
                 .max(Comparator.naturalOrder())
                 .orElse(service.meta().updatedAt());
-        Condition what = view.nodes().size() == 1
-                ? Condition.note(Condition.Kind.SERVICES, cause, cure)
-                : Condition.warning(Condition.Kind.SERVICES, cause, cure);
+        Condition condition = view.nodes().size() == 1
+                ? Condition.note(Condition.Kind.SERVICES, cause, remedy)
+                : Condition.warning(Condition.Kind.SERVICES, cause, remedy);
         return Optional.of(Problem.of(
-                Problem.Subject.of(service), what.withSubject("majority").withSince(seen.toWallClock(since))));
+                Problem.Subject.of(service), condition.withSubject("majority").withSince(observation.toWallClock(since))));
     }
 }

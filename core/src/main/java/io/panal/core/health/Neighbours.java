@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 /// Chooses the peers to which each node tries the data path: in the ring of the ready nodes, the two before and
 /// the two after it. So up to five nodes all try each other, and a large swarm costs a node no more.
 public final class Neighbours {
-    private static final int EACH_WAY = 2;
+    private static final int PEERS_PER_DIRECTION = 2;
 
     private final Table<Node> nodes;
     private final List<Node> ring;
@@ -39,7 +39,7 @@ public final class Neighbours {
     /// @param source the address from which the node's session comes
     public Surroundings surroundingsOf(Node node, String source, Duration clockAhead) {
         int at = Collections.binarySearch(ring, node, Comparator.comparing(Node::id));
-        IntStream steps = at < 0 ? IntStream.empty() : IntStream.rangeClosed(-EACH_WAY, EACH_WAY);
+        IntStream steps = at < 0 ? IntStream.empty() : IntStream.rangeClosed(-PEERS_PER_DIRECTION, PEERS_PER_DIRECTION);
         List<Surroundings.Peer> peers = steps.map(step -> Math.floorMod(at + step, ring.size()))
                 .filter(place -> place != at)
                 .distinct()

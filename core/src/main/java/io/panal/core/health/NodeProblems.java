@@ -20,28 +20,28 @@ final class NodeProblems {
 
     private NodeProblems() {}
 
-    static List<Problem> of(Observation seen) {
+    static List<Problem> of(Observation observation) {
         List<Problem> found = new ArrayList<>();
-        Optional<Problem> leadersClock = findLeaderClockSkew(seen);
+        Optional<Problem> leadersClock = findLeaderClockSkew(observation);
         leadersClock.ifPresent(found::add);
-        for (Node node : seen.view().nodes().all()) {
+        for (Node node : observation.view().nodes().all()) {
             var object = Problem.Subject.of(node);
             for (Condition condition : node.conditions()) {
                 if (condition.service().isPresent()) {
-                    ofService(condition, node, seen.view()).ifPresent(found::add);
+                    ofService(condition, node, observation.view()).ifPresent(found::add);
                 } else if (condition.kind() != Kind.PEERS
                         && !isOfRoute(condition)
                         && !(condition.kind() == Kind.CLOCK && leadersClock.isPresent())) {
                     found.add(Problem.reportedBy(object, condition));
                 }
             }
-            findStateCondition(node, seen)
+            findStateCondition(node, observation)
                     .ifPresent(what -> found.add(Problem.of(
                                     object,
-                                    what.withSince(seen.toWallClock(node.meta().updatedAt())))
+                                    what.withSince(observation.toWallClock(node.meta().updatedAt())))
                             .withRootCause(Optional.of(node).filter(NodeProblems::hasFullDisk))));
         }
-        findQuorumRisk(seen).ifPresent(found::add);
+        findQuorumRisk(observation).ifPresent(found::add);
         return found;
     }
 
@@ -75,11 +75,11 @@ final class NodeProblems {
                                 && !node.status().hasReason(Node.Reason.LEFT)));
     }
 
-    private static Optional<Condition> findStateCondition(Node node, Observation seen) {
+    private static Optional<Condition> findStateCondition(Node node, Observation observation) {
         if (node.status().state() == Node.State.READY) {
-            return findRoleCondition(node, seen);
+            return findRoleCondition(node, observation);
         }
-        if (!node.isDown() && !seen.hasLasted(node.meta().updatedAt(), RESTART_GRACE)) {
+        if (!node.isDown() && !observation.hasLasted(node.meta().updatedAt(), RESTART_GRACE)) {
             return Optional.empty();
         }
         String message = node.status().message()
@@ -91,25 +91,25 @@ final class NodeProblems {
                         Problem.Subject.of(node).name(),
                         node.status().state().word(),
                         message.isEmpty() ? "" : ": " + message);
-        String cure = remedyForAbsentNode(node, seen);
+        String remedy = remedyForAbsentNode(node, observation);
         return Optional.of(
                 node.isDown() && !isUnexpectedlyDown(node)
-                        ? Condition.note(Kind.NODES, cause, cure)
-                        : Condition.critical(Kind.NODES, cause, cure));
+                        ? Condition.note(Kind.NODES, cause, remedy)
+                        : Condition.critical(Kind.NODES, cause, remedy));
     }
 
     /// A node with volumes is never offered for removal, because nobody has checked that it is lost for good.
-    private static String remedyForAbsentNode(Node node, Observation seen) {
+    private static String remedyForAbsentNode(Node node, Observation observation) {
         boolean hasExpired = node.membership()
                 .report()
                 .flatMap(Membership.Report::certificateEnd)
-                .filter(seen.now()::isAfter)
+                .filter(observation.now()::isAfter)
                 .isPresent();
         if (hasExpired && !node.actsAsManager()) {
             return "on that node, run the docker swarm join that `docker swarm join-token worker` prints; it keeps its id, labels and volumes";
         }
         String start = "start it; if it runs, `panal doctor` there says why it does not connect";
-        if (seen.view().volumesOn(node.id()).stream().anyMatch(volume -> volume.isOwnedBy(node.id()))) {
+        if (observation.view().volumesOn(node.id()).stream().anyMatch(volume -> volume.isOwnedBy(node.id()))) {
             return start + ". It has volumes: if it is lost for good, see \"Recover from a lost node\" in the manual";
         }
         String removal = (node.isManager() ? "docker node demote %1$s && " : "") + "docker node rm %1$s";
@@ -117,12 +117,12 @@ final class NodeProblems {
                 + " `%s`".formatted(removal.formatted(node.id()));
     }
 
-    private static Optional<Condition> findRoleCondition(Node node, Observation seen) {
+    private static Optional<Condition> findRoleCondition(Node node, Observation observation) {
         String name = node.hostname();
-        String cure = hasFullDisk(node)
+        String remedy = hasFullDisk(node)
                 ? "free or repair its disk; it then goes on by itself"
                 : "run `panal doctor` on " + name;
-        if (isUnreachableVoter(node, seen)) {
+        if (isUnreachableVoter(node, observation)) {
             String reason = node.roleChangeBlocker().isEmpty()
                     ? "it does not respond to the leader at "
                             + node.managerAddress().orElse("")
@@ -130,11 +130,11 @@ final class NodeProblems {
             return Optional.of(Condition.critical(
                     Kind.NODES,
                     "manager %s %s not vote: %s".formatted(name, reportsMembershipProblem(node) ? "runs, but does" : "does", reason),
-                    cure));
+                    remedy));
         }
         if (!node.roleChangeBlocker().isEmpty()
-                && (reportsMembershipProblem(node) || seen.hasLasted(node.meta().updatedAt(), ROLE_CHANGE_GRACE))) {
-            return Optional.of(Condition.warning(Kind.NODES, "node %s: %s".formatted(name, node.roleChangeBlocker()), cure));
+                && (reportsMembershipProblem(node) || observation.hasLasted(node.meta().updatedAt(), ROLE_CHANGE_GRACE))) {
+            return Optional.of(Condition.warning(Kind.NODES, "node %s: %s".formatted(name, node.roleChangeBlocker()), remedy));
         }
         return Optional.empty();
     }
@@ -146,35 +146,35 @@ final class NodeProblems {
                 .isPresent();
     }
 
-    private static boolean isUnreachableVoter(Node node, Observation seen) {
+    private static boolean isUnreachableVoter(Node node, Observation observation) {
         return node.membership().hasVote()
                 && !node.membership().reachable()
                 && (node.isDown()
                         || reportsMembershipProblem(node)
                         || !node.conditions().isEmpty()
-                        || seen.hasLasted(node.meta().updatedAt(), RESTART_GRACE));
+                        || observation.hasLasted(node.meta().updatedAt(), RESTART_GRACE));
     }
 
-    private static Optional<Problem> findQuorumRisk(Observation seen) {
-        List<Node> voters = seen.view().nodesWithRaftLog().stream()
+    private static Optional<Problem> findQuorumRisk(Observation observation) {
+        List<Node> voters = observation.view().nodesWithRaftLog().stream()
                 .filter(node -> node.membership().hasVote())
                 .toList();
         List<Node> silent =
-                voters.stream().filter(node -> isUnreachableVoter(node, seen)).toList();
-        int answering = voters.size() - silent.size();
+                voters.stream().filter(node -> isUnreachableVoter(node, observation)).toList();
+        int responding = voters.size() - silent.size();
         if (!silent.isEmpty()) {
-            String risk = answering > voters.size() / 2 + 1 ? "" : ": if one more fails, the swarm cannot be changed";
+            String risk = responding > voters.size() / 2 + 1 ? "" : ": if one more fails, the swarm cannot be changed";
             Condition few = Condition.warning(
                     Kind.QUORUM,
-                    "only %d of %d managers respond%s".formatted(answering, voters.size(), risk),
+                    "only %d of %d managers respond%s".formatted(responding, voters.size(), risk),
                     "repair "
                             + Problems.summarizeNames(silent.stream().map(Node::hostname).toList()));
             return Optional.of(Problem.of(
                             Problem.Subject.SWARM,
-                            few.withSince(seen.toWallClock(silent.getFirst().meta().updatedAt())))
+                            few.withSince(observation.toWallClock(silent.getFirst().meta().updatedAt())))
                     .withRootCause(Optional.of(silent.getFirst())));
         }
-        if (voters.size() != 2 || seen.view().managers().size() != 2) {
+        if (voters.size() != 2 || observation.view().managers().size() != 2) {
             return Optional.empty();
         }
         Condition two = Condition.note(
@@ -183,12 +183,12 @@ final class NodeProblems {
                 "add a third one with `docker node promote NODE`, or demote one");
         return Optional.of(Problem.of(
                 Problem.Subject.SWARM,
-                two.withSince(seen.toWallClock(voters.getLast().meta().updatedAt()))));
+                two.withSince(observation.toWallClock(voters.getLast().meta().updatedAt()))));
     }
 
     /// Nodes compare their clocks with the leader's. If most of them differ, the leader's is the wrong one.
-    private static Optional<Problem> findLeaderClockSkew(Observation seen) {
-        List<Node> ready = seen.view().nodes().all().stream()
+    private static Optional<Problem> findLeaderClockSkew(Observation observation) {
+        List<Node> ready = observation.view().nodes().all().stream()
                 .filter(node -> node.status().state() == Node.State.READY)
                 .toList();
         List<Condition> differing = ready.stream()
@@ -199,9 +199,9 @@ final class NodeProblems {
         if (differing.size() * 2 <= ready.size()) {
             return Optional.empty();
         }
-        return seen.view()
+        return observation.view()
                 .nodes()
-                .find(seen.leader())
+                .find(observation.leader())
                 .map(leader -> Problem.reportedBy(
                         Problem.Subject.of(leader),
                         differing.getFirst().withCause("its clock differs from those of most other nodes")));

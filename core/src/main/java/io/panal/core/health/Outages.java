@@ -14,7 +14,7 @@ import java.util.Optional;
 /// Finds services that should serve and have no ready task. Their tasks show since when, so a new leader knows it.
 final class Outages {
     private static final Duration GRACE = Duration.ofSeconds(30);
-    private static final Duration USUAL_RESTART_DELAY = Duration.ofSeconds(5);
+    private static final Duration DEFAULT_RESTART_DELAY = Duration.ofSeconds(5);
 
     private Outages() {}
 
@@ -23,11 +23,11 @@ final class Outages {
     }
 
     /// The seconds for which a task of a crash loop runs do not make its problem less severe.
-    static boolean hasSteadyTask(Service service, Observation seen) {
-        return seen.view().tasksOf(service.id()).stream()
-                .filter(task -> isReady(task, seen.view()))
+    static boolean hasSteadyTask(Service service, Observation observation) {
+        return observation.view().tasksOf(service.id()).stream()
+                .filter(task -> isReady(task, observation.view()))
                 .anyMatch(task -> task.pace().crashes() < 2
-                        || seen.hasLasted(task.status().timestamp(), GRACE));
+                        || observation.hasLasted(task.status().timestamp(), GRACE));
     }
 
     private static boolean isReady(Task task, View view) {
@@ -42,8 +42,8 @@ final class Outages {
     /// The time stamp of an outage's beginning.
     ///
     /// @return empty in its first 30 s, and for a job, a command that has done its work, and a service that sleeps
-    static Optional<Instant> findOutageStart(Service service, Observation seen) {
-        View view = seen.view();
+    static Optional<Instant> findOutageStart(Service service, Observation observation) {
+        View view = observation.view();
         if (service.jobStatus().isPresent() || hasReadyTask(service, view)) {
             return Optional.empty();
         }
@@ -70,7 +70,7 @@ final class Outages {
                 .map(task -> hasHistory ? task.meta().createdAt() : dueAt(task, view))
                 .min(Comparator.naturalOrder())
                 .map(firstAttempt -> firstAttempt.isAfter(lastStopped) ? firstAttempt : lastStopped)
-                .filter(begin -> seen.hasLasted(begin, GRACE));
+                .filter(begin -> observation.hasLasted(begin, GRACE));
     }
 
     /// With a history limit below 2, nothing shows how the previous task ended: the pause may be meant.
@@ -96,7 +96,7 @@ final class Outages {
                 .spec()
                 .restart()
                 .delay()
-                .filter(delay -> delay.compareTo(USUAL_RESTART_DELAY) > 0)
+                .filter(delay -> delay.compareTo(DEFAULT_RESTART_DELAY) > 0)
                 .isPresent();
     }
 }

@@ -32,47 +32,47 @@ public final class Problems {
     /// The list crosses a link, and a person reads it.
     private static final int LISTED_MAX = 500;
 
-    private static final Duration LEAST_LIFE_OF_ROOT = Duration.ofDays(30);
+    private static final Duration ROOT_EXPIRY_WARNING_PERIOD = Duration.ofDays(30);
 
     private Problems() {}
 
     /// The problems of a swarm. Reads every node, task and volume once.
-    public static List<Problem> of(Observation seen) {
-        List<Problem> all = new ArrayList<>(runCheck(Kind.NODES, NodeProblems::of, seen));
-        all.addAll(runCheck(Kind.PEERS, Problems::findPeerProblems, seen));
-        all.addAll(runCheck(Kind.SERVICES, ServiceProblems::of, seen));
-        all.addAll(runCheck(Kind.SERVICES, ReleaseProblems::of, seen));
-        all.addAll(runCheck(Kind.SERVICES, FenceProblems::of, seen));
-        all.addAll(runCheck(Kind.SERVICES, MemoryProblems::of, seen));
-        all.addAll(runCheck(Kind.SERVICES, PrivilegeProblems::of, seen));
-        all.addAll(runCheck(Kind.SERVICES, MemberProblems::of, seen));
-        all.addAll(runCheck(Kind.VOLUMES, VolumeProblems::of, seen));
-        all.addAll(runCheck(Kind.VOLUMES, StandbyProblems::of, seen));
-        all.addAll(runCheck(Kind.LABELS, LabelProblems::of, seen));
-        all.addAll(runCheck(Kind.NETWORKS, AddressProblems::of, seen));
-        all.addAll(runCheck(Kind.ROUTES, Problems::findRouteProblems, seen));
-        all.addAll(runCheck(Kind.ROUTES, TrafficStatus::findFailingRoutes, seen));
-        seen.view().cluster().ifPresent(cluster -> all.addAll(findSwarmProblems(cluster, seen)));
-        seen.view()
+    public static List<Problem> of(Observation observation) {
+        List<Problem> all = new ArrayList<>(runCheck(Kind.NODES, NodeProblems::of, observation));
+        all.addAll(runCheck(Kind.PEERS, Problems::findPeerProblems, observation));
+        all.addAll(runCheck(Kind.SERVICES, ServiceProblems::of, observation));
+        all.addAll(runCheck(Kind.SERVICES, ReleaseProblems::of, observation));
+        all.addAll(runCheck(Kind.SERVICES, FenceProblems::of, observation));
+        all.addAll(runCheck(Kind.SERVICES, MemoryProblems::of, observation));
+        all.addAll(runCheck(Kind.SERVICES, PrivilegeProblems::of, observation));
+        all.addAll(runCheck(Kind.SERVICES, MemberProblems::of, observation));
+        all.addAll(runCheck(Kind.VOLUMES, VolumeProblems::of, observation));
+        all.addAll(runCheck(Kind.VOLUMES, StandbyProblems::of, observation));
+        all.addAll(runCheck(Kind.LABELS, LabelProblems::of, observation));
+        all.addAll(runCheck(Kind.NETWORKS, AddressProblems::of, observation));
+        all.addAll(runCheck(Kind.ROUTES, Problems::findRouteProblems, observation));
+        all.addAll(runCheck(Kind.ROUTES, TrafficStatus::findFailingRoutes, observation));
+        observation.view().cluster().ifPresent(cluster -> all.addAll(findSwarmProblems(cluster, observation)));
+        observation.view()
                 .alertSecrets()
-                .forEach(secret -> new Receiver(secret).findDeliveryProblem(seen).ifPresent(all::add));
+                .forEach(secret -> new Receiver(secret).findDeliveryProblem(observation).ifPresent(all::add));
         return deduplicateAndSort(all);
     }
 
     /// Deployers and workers write what a check reads, so its failure must end neither the daemon nor the alerts.
-    private static List<Problem> runCheck(Kind kind, Function<Observation, List<Problem>> check, Observation seen) {
+    private static List<Problem> runCheck(Kind kind, Function<Observation, List<Problem>> check, Observation observation) {
         try {
-            return check.apply(seen);
+            return check.apply(observation);
         } catch (RuntimeException | StackOverflowError failure) {
             String cause = "the check of %s fails: %s".formatted(kind.word(), failure);
-            Condition blind = Condition.critical(Kind.DAEMON, cause, "undo the last change, and report this fault");
+            Condition checkFailure = Condition.critical(Kind.DAEMON, cause, "undo the last change, and report this fault");
             return List.of(Problem.of(
-                    Problem.Subject.SWARM, blind.withSubject(kind.word()).withSince(seen.now())));
+                    Problem.Subject.SWARM, checkFailure.withSubject(kind.word()).withSince(observation.now())));
         }
     }
 
-    private static List<Problem> findPeerProblems(Observation seen) {
-        return PeerProblems.of(seen.view()).entrySet().stream()
+    private static List<Problem> findPeerProblems(Observation observation) {
+        return PeerProblems.of(observation.view()).entrySet().stream()
                 .map(found -> Problem.reportedBy(found.getKey(), found.getValue()))
                 .toList();
     }
@@ -93,12 +93,12 @@ public final class Problems {
     /// Adds what a manager observes at this moment, which a stuck leader or a full disk keeps out of the state.
     public static List<Problem> withLocalConditions(List<Problem> ofSwarm, Problem.Subject node, List<Condition> conditions) {
         // For these kinds, the leader has compared several sources.
-        List<Kind> judged = List.of(Kind.PEERS, Kind.CLOCK, Kind.NODES, Kind.ROUTES, Kind.SERVICES);
+        List<Kind> leaderEvaluatedKinds = List.of(Kind.PEERS, Kind.CLOCK, Kind.NODES, Kind.ROUTES, Kind.SERVICES);
         List<Condition> fresh = conditions.stream()
-                .filter(condition -> !judged.contains(condition.kind()))
+                .filter(condition -> !leaderEvaluatedKinds.contains(condition.kind()))
                 .toList();
         Stream<Problem> others = ofSwarm.stream()
-                .filter(stored -> !stored.object().id().equals(node.id()) || judged.contains(stored.kind()));
+                .filter(stored -> !stored.object().id().equals(node.id()) || leaderEvaluatedKinds.contains(stored.kind()));
         return deduplicateAndSort(Stream.concat(ofNode(node, fresh).stream(), others).toList());
     }
 
@@ -151,49 +151,49 @@ public final class Problems {
                 .toList();
     }
 
-    private static List<Problem> findRouteProblems(Observation seen) {
+    private static List<Problem> findRouteProblems(Observation observation) {
         List<Problem> found = new ArrayList<>();
         Map<String, Condition> closedPorts = new TreeMap<>();
-        seen.view().nodes().all().stream()
+        observation.view().nodes().all().stream()
                 .flatMap(node -> node.conditions().stream())
                 .filter(NodeProblems::isOfRoute)
                 .forEach(condition -> closedPorts.putIfAbsent(condition.subject(), condition));
-        for (RouteStatus route : RouteStatus.all(seen.view())) {
-            Service service = seen.view().serviceNamed(route.service()).orElseThrow();
+        for (RouteStatus route : RouteStatus.all(observation.view())) {
+            Service service = observation.view().serviceNamed(route.service()).orElseThrow();
             String name = route.name().isEmpty() ? "no route" : route.name();
             var object = new Problem.Subject("route", service.id().value(), name);
-            String cure = "\"Route errors\" in the manual has a remedy for each reason"
+            String remedy = "\"Route errors\" in the manual has a remedy for each reason"
                     + (route.name().isEmpty() || route.isUserSupplied()
                             ? ""
                             : "; for a certificate, `panal route renew %s` then skips the wait".formatted(name));
-            boolean isServed = route.end().filter(seen.now()::isBefore).isPresent();
-            route.findProblem(seen.now())
+            boolean isServed = route.end().filter(observation.now()::isBefore).isPresent();
+            route.findProblem(observation.now())
                     .ifPresent(reason -> found.add(Problem.of(
                             object,
                             new Condition(
                                     Kind.ROUTES,
                                     "certificate/" + name,
                                     isServed ? Severity.WARNING : Severity.CRITICAL,
-                                    seen.toWallClock(service.meta().updatedAt()),
+                                    observation.toWallClock(service.meta().updatedAt()),
                                     "%s (service %s): %s".formatted(name, route.service(), reason),
-                                    cure))));
+                                    remedy))));
             Optional.ofNullable(closedPorts.get(route.name()))
                     .ifPresent(closed -> found.add(Problem.of(object, closed)));
         }
         return found;
     }
 
-    private static List<Problem> findSwarmProblems(Cluster cluster, Observation seen) {
+    private static List<Problem> findSwarmProblems(Cluster cluster, Observation observation) {
         List<Condition> found = new ArrayList<>();
         Instant changed = cluster.meta().updatedAt();
-        describeStateBackupProblem(cluster, seen)
+        describeStateBackupProblem(cluster, observation)
                 .ifPresent(cause -> found.add(
                         Condition.warning(Kind.BACKUP, cause, "remove the cause, and run `panal swarm backup`")));
-        if (seen.hasLasted(changed, Duration.ofMinutes(2))) {
+        if (observation.hasLasted(changed, Duration.ofMinutes(2))) {
             cluster.authority().rotation().ifPresent(next -> {
-                Stream<Node> late = seen.view().nodes().all().stream()
+                Stream<Node> late = observation.view().nodes().all().stream()
                         .filter(node -> node.description()
-                                .filter(said -> said.tlsInfo().hasSameIssuerAs(next.tlsInfo()))
+                                .filter(description -> description.tlsInfo().hasSameIssuerAs(next.tlsInfo()))
                                 .isEmpty());
                 found.add(Condition.warning(
                         Kind.CERTIFICATES,
@@ -203,30 +203,30 @@ public final class Problems {
             });
         }
         return found.stream()
-                .map(what -> Problem.of(Problem.Subject.SWARM, what.withSince(seen.toWallClock(changed))))
+                .map(condition -> Problem.of(Problem.Subject.SWARM, condition.withSince(observation.toWallClock(changed))))
                 .toList();
     }
 
-    private static Optional<String> describeStateBackupProblem(Cluster cluster, Observation seen) {
+    private static Optional<String> describeStateBackupProblem(Cluster cluster, Observation observation) {
         Optional<SwarmBackupState.Attempt> last = cluster.backups().last();
         if (last.isPresent() && !last.get().error().isEmpty()) {
             return Optional.of(
                     "the last backup of the swarm failed: " + last.get().error());
         }
-        return StateBackupSchedule.dueSince(seen.view(), seen.now())
-                .filter(seen::isOverdue)
+        return StateBackupSchedule.dueSince(observation.view(), observation.now())
+                .filter(observation::isOverdue)
                 .map(_ -> "the backup of the swarm is overdue")
                 .or(() -> last.filter(backup -> !backup.warning().isEmpty())
                         .map(backup -> "the swarm's state is saved, but " + backup.warning()));
     }
 
     /// For the leader, which can read the swarm's root certificate.
-    public static Optional<Condition> checkRootExpiry(Instant end, Instant now) {
-        return end.isAfter(now.plus(LEAST_LIFE_OF_ROOT))
+    public static Optional<Condition> checkRootExpiry(Instant expiry, Instant now) {
+        return expiry.isAfter(now.plus(ROOT_EXPIRY_WARNING_PERIOD))
                 ? Optional.empty()
                 : Optional.of(Condition.warning(
                                 Kind.CERTIFICATES,
-                                "the swarm's root certificate expires at " + end,
+                                "the swarm's root certificate expires at " + expiry,
                                 "run `docker swarm ca --rotate`")
                         .withSubject("root"));
     }

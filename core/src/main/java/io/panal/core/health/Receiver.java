@@ -42,7 +42,7 @@ public record Receiver(Secret secret) {
         return Settings.of(secret.spec().labels(), LabelPlace.SECRET);
     }
 
-    Optional<Problem> findDeliveryProblem(Observation seen) {
+    Optional<Problem> findDeliveryProblem(Observation observation) {
         if (sentAlerts().error().isEmpty()) {
             return Optional.empty();
         }
@@ -52,6 +52,6 @@ public record Receiver(Secret secret) {
                 "repair the receiver, and run `panal alert test %s`".formatted(name()));
         return Optional.of(Problem.of(
                 new Problem.Subject("alert", secret.id().value(), name()),
-                failing.withSince(seen.toWallClock(secret.meta().updatedAt()))));
+                failing.withSince(observation.toWallClock(secret.meta().updatedAt()))));
     }
 }

@@ -19,16 +19,16 @@ import java.util.Optional;
 final class ReleaseProblems {
     private ReleaseProblems() {}
 
-    static List<Problem> of(Observation seen) {
-        return seen.view().services().all().stream()
+    static List<Problem> of(Observation observation) {
+        return observation.view().services().all().stream()
                 .filter(Service::isRolledBack)
-                .map(service -> of(service, seen))
+                .map(service -> of(service, observation))
                 .toList();
     }
 
-    private static Problem of(Service service, Observation seen) {
+    private static Problem of(Service service, Observation observation) {
         String name = service.spec().name();
-        var history = new StackHistory(Stacks.of(service, seen.view()), seen.view());
+        var history = new StackHistory(Stacks.of(service, observation.view()), observation.view());
         Optional<StackRelease> release = history.releases().stream()
                 .findFirst()
                 .filter(newest -> service.deployment()
@@ -36,9 +36,9 @@ final class ReleaseProblems {
                         .equals(Optional.of(newest.origin().deployment())))
                 .filter(newest -> newest.judgement().verdict() == Verdict.ROLLED_BACK);
         String reason = release.map(StackRelease::judgement)
-                .filter(judgement -> judgement.service().equals(name))
+                .filter(outcome -> outcome.service().equals(name))
                 .map(Outcome::cause)
-                .or(() -> ReleaseVerdicts.failureOfUpdate(service, seen.view()))
+                .or(() -> ReleaseVerdicts.failureOfUpdate(service, observation.view()))
                 .or(() -> service.spec().settings().find(Label.UPDATE_MAX_5XX).isPresent()
                         ? Optional.of("no task has failed, so the new ones probably responded with too many 5xx")
                         : Optional.empty())
@@ -46,7 +46,7 @@ final class ReleaseProblems {
                 .orElse("");
         String subject = release.map(bad -> "release %d of stack %s".formatted(bad.number(), history.stack()))
                 .orElse("its update");
-        String cure = release.isPresent() && history.defaultRollbackTarget().isPresent()
+        String remedy = release.isPresent() && history.defaultRollbackTarget().isPresent()
                 ? "deploy a corrected version, or return the whole stack with `panal stack rollback %s`"
                         .formatted(history.stack())
                 : "deploy a corrected version, or keep this one with `docker service update %s`".formatted(name);
@@ -58,8 +58,8 @@ final class ReleaseProblems {
                 Condition.warning(
                                 Condition.Kind.SERVICES,
                                 "service %s: %s was rolled back%s".formatted(name, subject, reason),
-                                cure)
+                                remedy)
                         .withSubject("rollback")
-                        .withSince(seen.toWallClock(since)));
+                        .withSince(observation.toWallClock(since)));
     }
 }

@@ -24,10 +24,10 @@ public record ScaleStatus(
         List<Scaling.Step> steps,
         boolean stopped) {
     /// @return empty if the service does not scale by load
-    public static Optional<ScaleStatus> of(Service service, LoadHistory measured, Observation seen) {
-        LoadHistory history = service.spec().replicas() == 0 ? measured.asleepUntil(seen.now()) : measured;
+    public static Optional<ScaleStatus> of(Service service, LoadHistory measured, Observation observation) {
+        LoadHistory history = service.spec().replicas() == 0 ? measured.asleepUntil(observation.now()) : measured;
         List<Scaling.Step> steps = service.scaling().orElse(Scaling.NONE).steps().stream()
-                .map(step -> new Scaling.Step(seen.toWallClock(step.at()), step.count(), step.reason()))
+                .map(step -> new Scaling.Step(observation.toWallClock(step.at()), step.count(), step.reason()))
                 .toList();
         return service.spec()
                 .scalePolicy()
@@ -37,7 +37,7 @@ public record ScaleStatus(
                         service.spec().replicas(),
                         policy.measure().name().toLowerCase(Locale.ROOT),
                         policy.describe(history.load()),
-                        seen.now(),
+                        observation.now(),
                         history,
                         steps,
                         service.isStopped()));

@@ -50,33 +50,33 @@ final class ServiceProblems {
     private static final Duration SLOW_LOOP = Duration.ofHours(1);
 
     /// Those of SIGKILL and SIGTERM.
-    private static final List<Integer> STOP_STATUSES = List.of(137, 143);
+    private static final List<Integer> SIGNAL_EXIT_CODES = List.of(137, 143);
 
-    private final Observation seen;
+    private final Observation observation;
     private final View view;
-    private final List<Node> missed;
+    private final List<Node> unexpectedlyDownNodes;
 
-    private ServiceProblems(Observation seen) {
-        this.seen = seen;
-        view = seen.view();
-        missed = view.nodes().all().stream().filter(NodeProblems::isUnexpectedlyDown).toList();
+    private ServiceProblems(Observation observation) {
+        this.observation = observation;
+        view = observation.view();
+        unexpectedlyDownNodes = view.nodes().all().stream().filter(NodeProblems::isUnexpectedlyDown).toList();
     }
 
-    static List<Problem> of(Observation seen) {
-        var rules = new ServiceProblems(seen);
+    static List<Problem> of(Observation observation) {
+        var rules = new ServiceProblems(observation);
         List<Problem> found = new ArrayList<>();
-        seen.view()
+        observation.view()
                 .services()
                 .all()
                 .forEach(service ->
                         rules.findQuarantine(service).or(() -> rules.diagnose(service)).ifPresent(found::add));
-        seen.view().nodes().all().forEach(node -> rules.findOverdueStop(node).ifPresent(found::add));
+        observation.view().nodes().all().forEach(node -> rules.findOverdueStop(node).ifPresent(found::add));
         return found;
     }
 
     private Optional<Problem> findQuarantine(Service service) {
         String name = service.spec().name();
-        return Optional.ofNullable(seen.quarantined().get(service.id()))
+        return Optional.ofNullable(observation.quarantined().get(service.id()))
                 .map(failure -> Problem.of(
                         Problem.Subject.of(service),
                         Condition.critical(
@@ -85,7 +85,7 @@ final class ServiceProblems {
                                                 .formatted(name, failure),
                                         "undo its last change, or run `docker service rm %s`; the leader's log has the details"
                                                 .formatted(name))
-                                .withSince(seen.toWallClock(service.meta().updatedAt()))));
+                                .withSince(observation.toWallClock(service.meta().updatedAt()))));
     }
 
     private Optional<Problem> diagnose(Service service) {
@@ -99,7 +99,7 @@ final class ServiceProblems {
                 slots.computeIfAbsent(slot, _ -> new ArrayList<>()).add(task);
             }
         }
-        Optional<Instant> outage = Outages.findOutageStart(service, seen);
+        Optional<Instant> outage = Outages.findOutageStart(service, observation);
         return slots.values().stream()
                 .flatMap(slot -> diagnoseSlot(service, slot, outage.isPresent()).stream())
                 .findFirst()
@@ -118,7 +118,7 @@ final class ServiceProblems {
     private Problem asOutage(Problem problem, Service service) {
         String cause = service.spec().extensions().dependsOn().keySet().stream()
                 .flatMap(name -> ServiceBindings.find(service, name, view).stream())
-                .filter(needed -> Outages.findOutageStart(needed, seen).isPresent())
+                .filter(needed -> Outages.findOutageStart(needed, observation).isPresent())
                 .map(needed -> needed.id().value())
                 .findFirst()
                 .orElse("");
@@ -133,8 +133,8 @@ final class ServiceProblems {
         Optional<Instant> skipped = service.spec()
                 .settings()
                 .jobSchedule()
-                .flatMap(cron -> startedAt.map(seen::toWallClock).flatMap(cron::next))
-                .filter(due -> due.plus(PLACEMENT_GRACE).isBefore(seen.now()));
+                .flatMap(cron -> startedAt.map(observation::toWallClock).flatMap(cron::next))
+                .filter(due -> due.plus(PLACEMENT_GRACE).isBefore(observation.now()));
         if (skipped.isEmpty() || view.countOf(service.id()).live() == 0) {
             return Optional.empty();
         }
@@ -179,8 +179,8 @@ final class ServiceProblems {
                 .formatted(
                         hasFailed ? "failed" : "lost its node",
                         hasFailed ? ": " + last.status().err() : "");
-        String cure = "remove that cause, and run `docker service update --force %s`";
-        return serviceProblem(service, last.meta().updatedAt(), cause, cure).map(problem -> problem.withRootCause(faultyNodeOf(last)));
+        String remedy = "remove that cause, and run `docker service update --force %s`";
+        return serviceProblem(service, last.meta().updatedAt(), cause, remedy).map(problem -> problem.withRootCause(faultyNodeOf(last)));
     }
 
     /// A rejected task has never run, so it has no output. One rejection for another cause than the image may
@@ -209,10 +209,10 @@ final class ServiceProblems {
                         nodeOf(last).map(Node::hostname).orElse("a node"),
                         lacksImage ? "cannot pull its image" : "rejects its tasks",
                         last.status().err());
-        String cure = lacksImage
+        String remedy = lacksImage
                 ? "correct the image's name; or repair the registry or your login to it, and run `docker service update --force --with-registry-auth %s`"
                 : "remove that cause, and run `docker service update --force %s`";
-        return serviceProblem(service, rejections.getLast().status().timestamp(), cause, cure)
+        return serviceProblem(service, rejections.getLast().status().timestamp(), cause, remedy)
                 .map(problem -> problem.withRootCause(faultyNodeOf(last)));
     }
 
@@ -222,7 +222,7 @@ final class ServiceProblems {
         }
         return service.updateStatus()
                 .flatMap(Service.UpdateStatus::startedAt)
-                .filter(since -> seen.hasLasted(since, START_GRACE))
+                .filter(since -> observation.hasLasted(since, START_GRACE))
                 .flatMap(since -> serviceProblem(
                         service,
                         since,
@@ -253,25 +253,25 @@ final class ServiceProblems {
         boolean hasRecovered = !head.isEnded()
                 && head.pace()
                         .runningSince()
-                        .filter(begin -> seen.hasLasted(begin, needed))
+                        .filter(begin -> observation.hasLasted(begin, needed))
                         .isPresent();
-        boolean isMeant = error.isEmpty() && Outages.hasLongDelay(head, view);
+        boolean isIntended = error.isEmpty() && Outages.hasLongDelay(head, view);
         boolean awaitsRestart = head.desiredState() == TaskState.READY
                 && last.filter(task -> task.status().state() == TaskState.FAILED)
                         .isPresent()
-                && seen.hasLasted(head.meta().createdAt(), RECOVERY_TIME)
+                && observation.hasLasted(head.meta().createdAt(), RECOVERY_TIME)
                 && slot.stream().skip(1).allMatch(Task::isEnded);
-        if (!awaitsRestart && (hasRecovered || isMeant || (head.pace().crashes() < 2 && !isOutOfMemory))) {
+        if (!awaitsRestart && (hasRecovered || isIntended || (head.pace().crashes() < 2 && !isOutOfMemory))) {
             return Optional.empty();
         }
         String cause = (head.pace().crashes() < 2 ? "a task has failed" : "its tasks end again and again")
                 + (error.isEmpty() ? "" : ": " + error);
         Task first = slot.get(Math.min(slot.size() - 1, Math.max(1, head.pace().crashes())));
         Instant since = first.status().timestamp();
-        String cure =
+        String remedy =
                 "give it more memory, or make its program use less: `docker service update --limit-memory SIZE %s`";
         return (isOutOfMemory
-                        ? serviceProblem(service, since, cause, cure)
+                        ? serviceProblem(service, since, cause, remedy)
                         : problemWithWhyHint(service, since, cause, "shows the last output"))
                 .map(problem -> problem.withRootCause(last.flatMap(this::faultyNodeOf)));
     }
@@ -290,7 +290,7 @@ final class ServiceProblems {
         }
         Duration longest = Collections.max(List.of(ranFor(slot.get(1)), ranFor(slot.get(2))));
         if (longest.compareTo(Task.Timing.STABLE_RUN) < 0
-                || seen.hasLasted(slot.getFirst().meta().createdAt(), longest.multipliedBy(2))) {
+                || observation.hasLasted(slot.getFirst().meta().createdAt(), longest.multipliedBy(2))) {
             return Optional.empty();
         }
         return problemWithLogHint(service, slot.get(2), "its tasks end again and again: " + describeExit(slot.get(1)));
@@ -304,11 +304,11 @@ final class ServiceProblems {
         Task last = slot.get(1);
         boolean isSignalled = last.status()
                 .containerStatus()
-                .filter(ended -> STOP_STATUSES.contains(ended.exitCode()))
+                .filter(ended -> SIGNAL_EXIT_CODES.contains(ended.exitCode()))
                 .isPresent();
         if (isSignalled
                 || ranFor(last).compareTo(Task.Timing.STABLE_RUN) < 0
-                || seen.hasLasted(last.status().timestamp(), ranFor(last).multipliedBy(2))) {
+                || observation.hasLasted(last.status().timestamp(), ranFor(last).multipliedBy(2))) {
             return Optional.empty();
         }
         return problemWithLogHint(service, last, "a task has ended: " + describeExit(last))
@@ -370,10 +370,10 @@ final class ServiceProblems {
                 && volumes.stream().allMatch(volume -> volume.transfer().isEmpty());
         Instant since = head.isAssigned() ? status.timestamp() : head.meta().createdAt();
         if (!isOutage
-                && !seen.hasLasted(since, isRefused || faultyNodeOf(head).isPresent() ? PLACEMENT_GRACE : START_GRACE)) {
+                && !observation.hasLasted(since, isRefused || faultyNodeOf(head).isPresent() ? PLACEMENT_GRACE : START_GRACE)) {
             return Optional.empty();
         }
-        Stream<Node> suspects = head.isAssigned() ? Stream.empty() : missed.stream();
+        Stream<Node> suspects = head.isAssigned() ? Stream.empty() : unexpectedlyDownNodes.stream();
         Optional<Node> lost = suspects.filter(node -> volumes.isEmpty()
                         ? status.hasReason(Reason.NO_SUITABLE_NODE) && matchesPlacement(service, node) && isLargeEnough(service, node)
                         : volumes.stream().anyMatch(volume -> volume.isOwnedBy(node.id())))
@@ -465,7 +465,7 @@ final class ServiceProblems {
                         "it is global, and no node suits it",
                         "has the reason of each node")
                 .map(problem -> problem.withRootCause(
-                        missed.stream().filter(node -> matchesPlacement(service, node)).findFirst()));
+                        unexpectedlyDownNodes.stream().filter(node -> matchesPlacement(service, node)).findFirst()));
     }
 
     /// Also finds the tasks of a service that was removed.
@@ -476,8 +476,8 @@ final class ServiceProblems {
                     Duration allowed =
                             STOP_MARGIN.plus(view.revisionOf(task).spec().grace());
                     // A node that has just returned learns only now what it should stop.
-                    return seen.hasLasted(task.meta().updatedAt(), allowed)
-                            && (node.isImpaired() || seen.hasLasted(node.meta().updatedAt(), allowed));
+                    return observation.hasLasted(task.meta().updatedAt(), allowed)
+                            && (node.isImpaired() || observation.hasLasted(node.meta().updatedAt(), allowed));
                 })
                 .findFirst()
                 .map(task -> Problem.reportedBy(
@@ -493,7 +493,7 @@ final class ServiceProblems {
                                                                                 .name())
                                                                         .orElse("a removed service")),
                                                 "run `panal doctor` on " + node.hostname())
-                                        .withSince(seen.toWallClock(task.meta().updatedAt())))
+                                        .withSince(observation.toWallClock(task.meta().updatedAt())))
                         .withRootCause(faultyNodeOf(task)));
     }
 
@@ -521,22 +521,22 @@ final class ServiceProblems {
         return nodeOf(task).filter(node -> NodeProblems.isUnexpectedlyDown(node) || node.isImpaired());
     }
 
-    private Optional<Problem> problemWithWhyHint(Service service, Instant stamp, String cause, String shown) {
-        return serviceProblem(service, stamp, cause, "`panal service why %s` " + shown).map(Problem::withTaskReferral);
+    private Optional<Problem> problemWithWhyHint(Service service, Instant stamp, String cause, String outputDescription) {
+        return serviceProblem(service, stamp, cause, "`panal service why %s` " + outputDescription).map(Problem::withTaskReferral);
     }
 
-    /// @param cure a format for the service's name
-    private Optional<Problem> serviceProblem(Service service, Instant stamp, String cause, String cure) {
+    /// @param remedyFormat a format for the service's name
+    private Optional<Problem> serviceProblem(Service service, Instant stamp, String cause, String remedyFormat) {
         String name = service.spec().name();
-        Severity severity = Outages.hasSteadyTask(service, seen) ? Severity.WARNING : Severity.CRITICAL;
+        Severity severity = Outages.hasSteadyTask(service, observation) ? Severity.WARNING : Severity.CRITICAL;
         return Optional.of(Problem.of(
                 Problem.Subject.of(service),
                 new Condition(
                         Kind.SERVICES,
                         "",
                         severity,
-                        seen.toWallClock(stamp),
+                        observation.toWallClock(stamp),
                         "service %s: %s".formatted(name, cause),
-                        cure.formatted(name))));
+                        remedyFormat.formatted(name))));
     }
 }

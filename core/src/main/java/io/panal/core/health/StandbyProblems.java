@@ -34,62 +34,62 @@ final class StandbyProblems {
     private static final long SLOWEST_BYTES_PER_SECOND = 5_000_000;
 
     /// Long enough for each receiver of alerts to be told. A note remains for a day.
-    private static final Duration TAKEOVER_WARNING_RETENTION = Duration.ofHours(1);
+    private static final Duration FAILOVER_WARNING_RETENTION = Duration.ofHours(1);
 
-    private static final Duration TAKEOVER_RETENTION = Duration.ofDays(1);
+    private static final Duration FAILOVER_NOTE_RETENTION = Duration.ofDays(1);
 
     private final StandbyGroup group;
-    private final Observation seen;
-    private final String name;
+    private final Observation observation;
+    private final String volumeName;
 
-    private StandbyProblems(StandbyGroup group, Observation seen) {
+    private StandbyProblems(StandbyGroup group, Observation observation) {
         this.group = group;
-        this.seen = seen;
-        name = group.origin().name();
+        this.observation = observation;
+        volumeName = group.origin().name();
     }
 
-    static List<Problem> of(Observation seen) {
+    static List<Problem> of(Observation observation) {
         List<Problem> found = new ArrayList<>();
-        for (Volume volume : seen.view().volumes().all()) {
+        for (Volume volume : observation.view().volumes().all()) {
             var object = new Problem.Subject("volume", volume.id().value(), volume.name());
             volume.standbys()
                     .takeover()
-                    .filter(last -> !seen.hasLasted(last.at(), TAKEOVER_RETENTION))
-                    .ifPresent(last -> found.add(Problem.of(object, failoverCondition(volume, last, seen))));
-            StandbyGroup.of(volume, seen.view())
-                    .filter(group -> group.origin().id().equals(volume.id()) && !group.isLost(seen.view()))
-                    .ifPresent(group -> found.addAll(new StandbyProblems(group, seen).findAll(object)));
+                    .filter(last -> !observation.hasLasted(last.at(), FAILOVER_NOTE_RETENTION))
+                    .ifPresent(last -> found.add(Problem.of(object, failoverCondition(volume, last, observation))));
+            StandbyGroup.of(volume, observation.view())
+                    .filter(group -> group.origin().id().equals(volume.id()) && !group.isLost(observation.view()))
+                    .ifPresent(group -> found.addAll(new StandbyProblems(group, observation).findAll(object)));
         }
         return found;
     }
 
-    private static Condition failoverCondition(Volume volume, Standby.Failover last, Observation seen) {
-        boolean isNews = last.isAutomatic() && !seen.hasLasted(last.at(), TAKEOVER_WARNING_RETENTION);
+    private static Condition failoverCondition(Volume volume, Standby.Failover last, Observation observation) {
+        boolean isWarning = last.isAutomatic() && !observation.hasLasted(last.at(), FAILOVER_WARNING_RETENTION);
         String loss = last.loss().map(Standby::describeLoss).orElse("what was written there")
-                + (last.isLossless() ? "" : " after " + displayTime(last.copiedAt(), seen));
+                + (last.isLossless() ? "" : " after " + displayTime(last.copiedAt(), observation));
         String remedy = last.isLossless()
                 ? "when %s works again, `panal volume copies %s` lists its copy, which you may remove"
                 : "when %s is up, `panal volume copies %s` lists its copy, from which you can rescue that";
         return new Condition(
                 Kind.VOLUMES,
                 "takeover/" + last.at().getEpochSecond(),
-                isNews ? Severity.WARNING : Severity.NOTE,
-                seen.toWallClock(last.at()),
+                isWarning ? Severity.WARNING : Severity.NOTE,
+                observation.toWallClock(last.at()),
                 "the standby of volume %s on %s has taken over from %s, and lacks %s"
                         .formatted(volume.name(), last.to(), last.from(), loss),
                 remedy.formatted(last.from(), volume.name()));
     }
 
     /// What to do about a volume that its owner cannot serve; empty if it has no whole standby.
-    static Optional<String> failoverRemedy(Volume volume, Observation seen) {
-        View view = seen.view();
+    static Optional<String> failoverRemedy(Volume volume, Observation observation) {
+        View view = observation.view();
         Optional<StandbyGroup> found =
                 StandbyGroup.of(volume, view).filter(group -> group.copy().isPresent());
         if (found.isEmpty()) {
             return Optional.empty();
         }
         StandbyGroup group = found.get();
-        Instant now = seen.now().plus(seen.ahead());
+        Instant now = observation.now().plus(observation.ahead());
         String action = VolumeWaits.findDiskFault(volume, view).isPresent()
                 ? "copies the last writes if they can be read; otherwise it starts"
                 : "starts";
@@ -97,7 +97,7 @@ final class StandbyProblems {
                 .formatted(
                         volume.name(),
                         action,
-                        displayTime(group.copy().orElseThrow().at(), seen),
+                        displayTime(group.copy().orElseThrow().at(), observation),
                         group.lastWriteAt().isPresent()
                                 ? Standby.describeLoss(group.loss(now))
                                 : "the writes since then");
@@ -108,20 +108,20 @@ final class StandbyProblems {
         return Optional.of(remedy
                 + Failovers.obstacleToAuto(group, view, now)
                         .map(". That does not happen by itself, because %s"::formatted)
-                        .orElseGet(() -> ". If a task needs it, that happens by itself " + describeGrace(group, seen)));
+                        .orElseGet(() -> ". If a task needs it, that happens by itself " + describeGrace(group, observation)));
     }
 
-    private static String describeGrace(StandbyGroup group, Observation seen) {
-        Optional<Instant> announcedAt = seen.view()
+    private static String describeGrace(StandbyGroup group, Observation observation) {
+        Optional<Instant> announcedAt = observation.view()
                 .nodes()
                 .find(group.owner())
                 .flatMap(owner -> owner.status().stopAnnouncedAt());
         return announcedAt
-                .map(at -> displayTime(at, seen).plus(Fences.PLANNED_STOP_GRACE))
+                .map(at -> displayTime(at, observation).plus(Fences.PLANNED_STOP_GRACE))
                 .or(() -> group.standby()
                         .flatMap(Standby::outage)
                         .filter(outage -> outage.fault() != Standby.Fault.DOWN || outage.followsBlackout())
-                        .map(outage -> displayTime(outage.since(), seen).plus(Failovers.graceOf(outage))))
+                        .map(outage -> displayTime(outage.since(), observation).plus(Failovers.graceOf(outage))))
                 .map(end -> "unless the node serves it again by " + end)
                 .orElse("once the node's lease has ended");
     }
@@ -129,7 +129,7 @@ final class StandbyProblems {
     private List<Problem> findAll(Problem.Subject object) {
         Optional<Node> missed = group.standby()
                 .map(Standby::node)
-                .flatMap(seen.view().nodes()::find)
+                .flatMap(observation.view().nodes()::find)
                 .filter(NodeProblems::isUnexpectedlyDown);
         Optional<Condition> readiness =
                 group.standby().isEmpty() ? findMissingStandby() : findUnsuitableNode().or(this::findReplicationLag).or(this::findMissingImage);
@@ -145,13 +145,13 @@ final class StandbyProblems {
         if (group.origin().condition().state() != Volume.State.PRESENT) {
             return Optional.empty();
         }
-        boolean isSuited = VolumeDestinations.forStandby(group.group(), node -> !node.equals(group.owner()), seen.view())
+        boolean isSuited = VolumeDestinations.forStandby(group.group(), node -> !node.equals(group.owner()), observation.view())
                 .isPresent();
-        CopyNodes allowed = CopyNodes.of(group.volumes(), seen.view());
+        CopyNodes allowed = CopyNodes.of(group.volumes(), observation.view());
         boolean isAllowed = VolumeDestinations.forStandby(
                         group.group(),
-                        node -> !node.equals(group.owner()) && allowed.allows(node, seen.view()),
-                        seen.view())
+                        node -> !node.equals(group.owner()) && allowed.allows(node, observation.view()),
+                        observation.view())
                 .isPresent();
         if (isSuited && !isAllowed) {
             return Optional.of(
@@ -163,7 +163,7 @@ final class StandbyProblems {
                             "start or label such a node, or change that label on the volume or with `panal swarm update --copy-nodes`"));
         }
         Optional<String> lack =
-                isSuited ? Optional.empty() : VolumeDestinations.hostObstacleElsewhere(group.group(), seen.view());
+                isSuited ? Optional.empty() : VolumeDestinations.hostObstacleElsewhere(group.group(), observation.view());
         if (lack.isPresent()) {
             return Optional.of(warning(
                     "standby",
@@ -185,10 +185,10 @@ final class StandbyProblems {
 
     private Optional<Condition> findUnsuitableNode() {
         Standby standby = group.standby().orElseThrow();
-        return seen.view()
+        return observation.view()
                 .nodes()
                 .find(standby.node())
-                .flatMap(node -> VolumeDestinations.obstacle(group.group(), node, seen.view()))
+                .flatMap(node -> VolumeDestinations.obstacle(group.group(), node, observation.view()))
                 .map(reason -> warning(
                         "standby",
                         standby.unfitSince().orElse(standby.round().startedAt()),
@@ -219,14 +219,14 @@ final class StandbyProblems {
                 ? group.interval().plus(Collections.max(List.of(group.interval(), GRACE)))
                 : FIRST_COPY_GRACE.plusSeconds(group.sizeBytes() / SLOWEST_BYTES_PER_SECOND);
         boolean keepsFailing =
-                failure.filter(first -> seen.hasLasted(first.since(), GRACE)).isPresent();
-        if (!keepsFailing && !seen.hasLasted(since, limit)) {
+                failure.filter(first -> observation.hasLasted(first.since(), GRACE)).isPresent();
+        if (!keepsFailing && !observation.hasLasted(since, limit)) {
             return Optional.empty();
         }
         String state = "on %s is late, and has %s"
                 .formatted(
-                        VolumeWaits.hostname(standby.node(), seen.view()),
-                        copiedAt.map(at -> "the data of " + displayTime(at, seen)).orElse("no whole copy"));
+                        VolumeWaits.hostname(standby.node(), observation.view()),
+                        copiedAt.map(at -> "the data of " + displayTime(at, observation)).orElse("no whole copy"));
         if (failure.isPresent()) {
             return Optional.of(warning(
                     "standby",
@@ -251,7 +251,7 @@ final class StandbyProblems {
 
     private Optional<Condition> findCostlyRound(Standby.Copy copy) {
         long interval = group.interval().toSeconds();
-        String cure = "raise %s, put the volumes on btrfs, or let the database replicate itself"
+        String remedy = "raise %s, put the volumes on btrfs, or let the database replicate itself"
                 .formatted(Label.VOLUME_STANDBY);
         if (copy.pause().multipliedBy(10).compareTo(group.interval()) > 0) {
             String cause = "pauses its services for %s, more than a tenth of its interval of %d s"
@@ -259,12 +259,12 @@ final class StandbyProblems {
                             Durations.format(
                                     copy.pause().truncatedTo(ChronoUnit.MILLIS).toNanos()),
                             interval);
-            return Optional.of(warning("pause", copy.at(), cause, cure));
+            return Optional.of(warning("pause", copy.at(), cause, remedy));
         }
         String cause = "takes %d s for a round, more than its interval of %d s"
                 .formatted(copy.took().toSeconds() + 1, interval);
         return copy.took().compareTo(group.interval()) > 0
-                ? Optional.of(warning("pause", copy.at(), cause, cure))
+                ? Optional.of(warning("pause", copy.at(), cause, remedy))
                 : Optional.empty();
     }
 
@@ -276,7 +276,7 @@ final class StandbyProblems {
                     "fence",
                     group.origin().meta().updatedAt(),
                     "would not take over by itself: a service ties it to another stack's volume, which lacks %s=auto"
-                            .formatted(Label.VOLUME_TAKEOVER),
+                            .formatted(Label.VOLUME_FAILOVER),
                     "an administrator can give that volume the label, or mount the two in separate services"));
         }
         if (!group.isAutomatic()
@@ -284,7 +284,7 @@ final class StandbyProblems {
                         .allMatch(service -> service.spec().isFenced())) {
             return Optional.empty();
         }
-        return Failovers.findUnfencedWriter(group, seen.view())
+        return Failovers.findUnfencedWriter(group, observation.view())
                 .map(reason -> warning(
                         "fence",
                         group.origin().meta().updatedAt(),
@@ -292,13 +292,13 @@ final class StandbyProblems {
                         "give that service the label %s=true".formatted(Label.FENCE)));
     }
 
-    private Condition warning(String subject, Instant stamp, String predicate, String cure) {
-        return Condition.warning(Kind.VOLUMES, "the standby of volume %s %s".formatted(name, predicate), cure)
+    private Condition warning(String subject, Instant stamp, String description, String remedy) {
+        return Condition.warning(Kind.VOLUMES, "the standby of volume %s %s".formatted(volumeName, description), remedy)
                 .withSubject(subject)
-                .withSince(seen.toWallClock(stamp));
+                .withSince(observation.toWallClock(stamp));
     }
 
-    private static Instant displayTime(Instant stamp, Observation seen) {
-        return seen.toWallClock(stamp).truncatedTo(ChronoUnit.SECONDS);
+    private static Instant displayTime(Instant stamp, Observation observation) {
+        return observation.toWallClock(stamp).truncatedTo(ChronoUnit.SECONDS);
     }
 }

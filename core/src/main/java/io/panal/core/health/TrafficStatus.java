@@ -27,7 +27,7 @@ public record TrafficStatus(
         String failure,
         List<RequestCounts> steps) {
     /// The answer crosses a link, and one page draws it.
-    private static final int CURVES_MAX = 20;
+    private static final int TIME_SERIES_MAX = 20;
 
     public TrafficStatus {
         steps = List.copyOf(steps);
@@ -35,45 +35,45 @@ public record TrafficStatus(
 
     /// The routes that have had requests.
     ///
-    /// @param requested the name of a service; empty for all
-    public static List<TrafficStatus> all(String requested, Observation seen) {
-        Instant now = seen.now().plus(seen.ahead());
+    /// @param serviceName the name of a service; empty for all
+    public static List<TrafficStatus> all(String serviceName, Observation observation) {
+        Instant now = observation.now().plus(observation.ahead());
         List<TrafficStatus> all = new ArrayList<>();
-        for (var route : existingRoutes(seen)) {
-            Service service = seen.view().services().require(route.getKey().service());
+        for (var route : existingRoutes(observation)) {
+            Service service = observation.view().services().require(route.getKey().service());
             RouteHistory history = route.getValue();
-            if (requested.isEmpty() || requested.equals(service.spec().name())) {
+            if (serviceName.isEmpty() || serviceName.equals(service.spec().name())) {
                 all.add(new TrafficStatus(
                         route.getKey().name(),
                         service.spec().name(),
                         history.total(),
                         history.recentTotals(now),
-                        history.sinceCurrentTasksStarted(service, seen.view())
+                        history.sinceCurrentTasksStarted(service, observation.view())
                                 .failure()
                                 .map(TrafficStatus::describeFailure)
                                 .orElse(""),
-                        requested.isEmpty() ? List.of() : history.steps(now)));
+                        serviceName.isEmpty() ? List.of() : history.steps(now)));
             }
         }
         all.sort(Comparator.comparing(TrafficStatus::name));
-        return requested.isEmpty() ? all : all.stream().limit(CURVES_MAX).toList();
+        return serviceName.isEmpty() ? all : all.stream().limit(TIME_SERIES_MAX).toList();
     }
 
-    static List<Problem> findFailingRoutes(Observation seen) {
+    static List<Problem> findFailingRoutes(Observation observation) {
         List<Problem> found = new ArrayList<>();
-        for (var route : existingRoutes(seen)) {
-            Service service = seen.view().services().require(route.getKey().service());
+        for (var route : existingRoutes(observation)) {
+            Service service = observation.view().services().require(route.getKey().service());
             route.getValue()
-                    .sinceCurrentTasksStarted(service, seen.view())
+                    .sinceCurrentTasksStarted(service, observation.view())
                     .failure()
-                    .ifPresent(failure -> found.add(problem(route.getKey().name(), service, failure, seen)));
+                    .ifPresent(failure -> found.add(problem(route.getKey().name(), service, failure, observation)));
         }
         return found;
     }
 
-    private static List<Map.Entry<RouteTraffic.Key, RouteHistory>> existingRoutes(Observation seen) {
-        Predicate<RouteTraffic.Key> exists = RouteTraffic.routeExistsIn(seen.view());
-        return seen.traffic().entrySet().stream()
+    private static List<Map.Entry<RouteTraffic.Key, RouteHistory>> existingRoutes(Observation observation) {
+        Predicate<RouteTraffic.Key> exists = RouteTraffic.routeExistsIn(observation.view());
+        return observation.traffic().entrySet().stream()
                 .filter(route -> exists.test(route.getKey()))
                 .toList();
     }
@@ -86,23 +86,23 @@ public record TrafficStatus(
                         .formatted(counts.timeouts(), counts.requests());
     }
 
-    private static Problem problem(String route, Service service, RouteHistory.Failure failure, Observation seen) {
+    private static Problem problem(String route, Service service, RouteHistory.Failure failure, Observation observation) {
         String name = service.spec().name();
         // A forced update replaces the spec to which a rollback would return.
         String rollback = "if its last update is the cause, run `docker service rollback %1$s`; otherwise ";
-        String cure = "read `docker service logs --tail 20 %1$s`, and check what the service depends on; "
+        String remedy = "read `docker service logs --tail 20 %1$s`, and check what the service depends on; "
                 + (service.previousSpec().isPresent() ? rollback : "")
                 + "`docker service update --force %1$s` restarts it";
         var condition = new Condition(
                 Condition.Kind.ROUTES,
                 "requests/" + route,
                 failure.isCritical() ? Condition.Severity.CRITICAL : Condition.Severity.WARNING,
-                seen.toWallClock(failure.since()),
+                observation.toWallClock(failure.since()),
                 "%s (service %s): %s".formatted(route, name, describeFailure(failure)),
-                cure.formatted(name));
+                remedy.formatted(name));
         return Problem.of(new Problem.Subject("route", service.id().value(), route), condition)
                 .withRootCause(
-                        Outages.hasReadyTask(service, seen.view())
+                        Outages.hasReadyTask(service, observation.view())
                                 ? ""
                                 : service.id().value());
     }

@@ -24,23 +24,23 @@ import java.util.stream.Stream;
 /// Pinned volumes that cannot be used, moved or backed up.
 final class VolumeProblems {
     /// A failed move has left the volume where it was, and its user may be content with that.
-    private static final Duration RETENTION = Duration.ofDays(1);
+    private static final Duration FAILED_TRANSFER_RETENTION = Duration.ofDays(1);
 
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
 
     private final Volume volume;
-    private final Observation seen;
+    private final Observation observation;
     private final Optional<Node> owner;
 
-    private VolumeProblems(Volume volume, Observation seen) {
+    private VolumeProblems(Volume volume, Observation observation) {
         this.volume = volume;
-        this.seen = seen;
-        owner = volume.owner().flatMap(seen.view().nodes()::find);
+        this.observation = observation;
+        owner = volume.owner().flatMap(observation.view().nodes()::find);
     }
 
-    static List<Problem> of(Observation seen) {
-        return seen.view().volumes().all().stream()
-                .flatMap(volume -> new VolumeProblems(volume, seen).findAll())
+    static List<Problem> of(Observation observation) {
+        return observation.view().volumes().all().stream()
+                .flatMap(volume -> new VolumeProblems(volume, observation).findAll())
                 .toList();
     }
 
@@ -62,23 +62,23 @@ final class VolumeProblems {
         }
         if (owner.get().isDown()) {
             return unusableCondition(
-                    VolumeClaims.tasksMounting(volume, seen.view()).stream()
+                    VolumeClaims.tasksMounting(volume, observation.view()).stream()
                                     .anyMatch(task -> task.isDesired() && task.hasExtendedLease())
                             ? "is on %s, whose daemon is stopped: its tasks run on for three minutes, and no standby gets their writes"
                             : "is on %s, which is down",
-                    StandbyProblems.failoverRemedy(volume, seen)
+                    StandbyProblems.failoverRemedy(volume, observation)
                             .map("start the node or its daemon; or %s"::formatted)
-                            .or(() -> BackupDependency.obstacleToRestore(volume, seen.view())
+                            .or(() -> BackupDependency.obstacleToRestore(volume, observation.view())
                                     .map("start the node: %s"::formatted))
                             .orElse(
                                     "start the node; if it is lost for good, see \"Recover from a lost node\" in the manual"));
         }
-        if (VolumeWaits.findDiskFault(volume, seen.view()).isPresent()
+        if (VolumeWaits.findDiskFault(volume, observation.view()).isPresent()
                 && (volume.standby().isPresent() || owner.get().diskFault().isPresent())) {
             return unusableCondition(
                     "is on %s, whose disk takes no writes",
                     "repair the disk; or "
-                            + StandbyProblems.failoverRemedy(volume, seen)
+                            + StandbyProblems.failoverRemedy(volume, observation)
                                     .orElse("`panal volume move %s NODE` moves it, if it can be read"
                                             .formatted(volume.name())));
         }
@@ -88,25 +88,25 @@ final class VolumeProblems {
                     "mount its disk or bring its directory back; otherwise " + dataLossRemedy());
         }
         boolean isStuck = owner.get().spec().availability() == Node.Availability.DRAIN
-                && !VolumeClaims.users(volume.name(), seen.view()).isEmpty();
+                && !VolumeClaims.users(volume.name(), observation.view()).isEmpty();
         boolean isMember = isStuck
-                && VolumeClaims.users(volume.name(), seen.view()).stream()
+                && VolumeClaims.users(volume.name(), observation.view()).stream()
                         .anyMatch(user -> user.spec().maxUnavailable().isPresent());
-        if (isMember && VolumeClaims.tasksMounting(volume, seen.view()).stream().anyMatch(Task::isDesired)) {
+        if (isMember && VolumeClaims.tasksMounting(volume, observation.view()).stream().anyMatch(Task::isDesired)) {
             return Optional.empty();
         }
-        String cure = isMember
+        String remedy = isMember
                 ? "make the node active again; if it goes for good, run `panal volume move %s NODE`"
                 : "run `panal volume move %s NODE`";
-        return isStuck ? unusableCondition("is on %s, which is drained", cure.formatted(volume.name())) : Optional.empty();
+        return isStuck ? unusableCondition("is on %s, which is drained", remedy.formatted(volume.name())) : Optional.empty();
     }
 
     private String dataLossRemedy() {
-        return StandbyProblems.failoverRemedy(volume, seen).orElseGet(this::remedyWithoutStandby);
+        return StandbyProblems.failoverRemedy(volume, observation).orElseGet(this::remedyWithoutStandby);
     }
 
     private String remedyWithoutStandby() {
-        Optional<String> obstacle = BackupDependency.obstacleToRestore(volume, seen.view());
+        Optional<String> obstacle = BackupDependency.obstacleToRestore(volume, observation.view());
         if (obstacle.isPresent()) {
             return "%s; `panal volume forget %s` gives the data up".formatted(obstacle.get(), volume.name());
         }
@@ -118,24 +118,24 @@ final class VolumeProblems {
                         .formatted(volume.name()));
     }
 
-    /// @param what a format for its node's name
-    private Optional<Condition> unusableCondition(String what, String cure) {
+    /// @param causeFormat a format for its node's name
+    private Optional<Condition> unusableCondition(String causeFormat, String remedy) {
         Instant stamp = owner.isPresent() && volume.condition().state() != Volume.State.MISSING
                 ? owner.get().meta().updatedAt()
                 : volume.meta().updatedAt();
         String cause = "volume %s %s"
-                .formatted(volume.name(), what.formatted(volume.home().hostname()));
-        return Optional.of(new Condition(Kind.VOLUMES, "", severity(), seen.toWallClock(stamp), cause, cure));
+                .formatted(volume.name(), causeFormat.formatted(volume.home().hostname()));
+        return Optional.of(new Condition(Kind.VOLUMES, "", severity(), observation.toWallClock(stamp), cause, remedy));
     }
 
     /// By what clients feel. Nobody misses an unused volume while its node is away, but its loss is news.
     private Severity severity() {
-        List<Service> users = VolumeClaims.users(volume.name(), seen.view());
+        List<Service> users = VolumeClaims.users(volume.name(), observation.view());
         if (users.isEmpty()) {
             return owner.filter(Node::isDown).isPresent() ? Severity.NOTE : Severity.WARNING;
         }
         boolean isReplicated = volume.condition().state() != Volume.State.MISSING
-                && users.stream().allMatch(user -> Outages.hasReadyTask(user, seen.view()));
+                && users.stream().allMatch(user -> Outages.hasReadyTask(user, observation.view()));
         return isReplicated ? Severity.WARNING : Severity.CRITICAL;
     }
 
@@ -144,19 +144,19 @@ final class VolumeProblems {
         if (volume.transfer().isPresent()) {
             return volume.transfer()
                     .filter(transfer -> !transfer.progress().isDone()
-                            && seen.hasLasted(volume.meta().updatedAt(), STALL_TIMEOUT))
+                            && observation.hasLasted(volume.meta().updatedAt(), STALL_TIMEOUT))
                     .map(transfer -> warning(
                             "transfer",
                             volume.meta().updatedAt(),
                             "%s, and has made no progress in %s"
                                     .formatted(
-                                            VolumeWaits.describeTransfer(volume, seen.view()),
+                                            VolumeWaits.describeTransfer(volume, observation.view()),
                                             transfer.phase().name().toLowerCase(Locale.ROOT)),
                             "wait, or end it with `panal volume cancel %s`".formatted(name)));
         }
         return volume.transfers()
                 .last()
-                .filter(last -> last.isFailed() && !seen.hasLasted(last.at(), RETENTION))
+                .filter(last -> last.isFailed() && !observation.hasLasted(last.at(), FAILED_TRANSFER_RETENTION))
                 .map(last -> warning(
                         "transfer",
                         last.at(),
@@ -191,8 +191,8 @@ final class VolumeProblems {
         Optional<Instant> startedAt = volume.backups()
                 .current()
                 .filter(run -> run.check().isPresent() == isCheck)
-                .map(run -> seen.toWallClock(run.startedAt()));
-        return dueAt.filter(seen::isOverdue).or(() -> startedAt.filter(seen::isOverdue));
+                .map(run -> observation.toWallClock(run.startedAt()));
+        return dueAt.filter(observation::isOverdue).or(() -> startedAt.filter(observation::isOverdue));
     }
 
     /// What keeps the older snapshots from being deleted.
@@ -206,15 +206,15 @@ final class VolumeProblems {
                     : Optional.of(warning("retention", good.at(), cause, "remove that cause, and make a new backup"));
         }
         String cause = "%s has %d bytes".formatted(backup, small.get().bytes());
-        String cure = "check that its service keeps its data where the volume is mounted";
+        String remedy = "check that its service keeps its data where the volume is mounted";
         if (small.get().formerBytes() > 0) {
             cause += " instead of %d, so all older ones stay"
                     .formatted(small.get().formerBytes());
-            cure +=
+            remedy +=
                     "; `panal volume snapshots %1$s` lists them. If the size is right and they may go, run `panal volume backup --accept-size %1$s`"
                             .formatted(volume.name());
         }
-        return Optional.of(warning("size", good.at(), cause, cure));
+        return Optional.of(warning("size", good.at(), cause, remedy));
     }
 
     private Optional<Condition> findOverdueVerification() {
@@ -243,11 +243,11 @@ final class VolumeProblems {
                                 .formatted(volume.name())));
     }
 
-    private Condition warning(String subject, Instant stamp, String cause, String cure) {
-        return Condition.warning(Kind.VOLUMES, cause, cure).withSubject(subject).withSince(seen.toWallClock(stamp));
+    private Condition warning(String subject, Instant stamp, String cause, String remedy) {
+        return Condition.warning(Kind.VOLUMES, cause, remedy).withSubject(subject).withSince(observation.toWallClock(stamp));
     }
 
     private Instant displayTime(Instant stamp) {
-        return seen.toWallClock(stamp).truncatedTo(ChronoUnit.SECONDS);
+        return observation.toWallClock(stamp).truncatedTo(ChronoUnit.SECONDS);
     }
 }

@@ -75,17 +75,17 @@ public final class BuildParameters {
     ///
     /// @param keepStorage the former name of `reservedSpace`
     public record Prune(
-            @Parameter(value = "keep-storage", errorPrefix = Prune.BYTES)
+            @Parameter(value = "keep-storage", errorPrefix = Prune.INVALID_SIZE)
             long keepStorage,
 
-            @Parameter(value = "reserved-space", since = 48, errorPrefix = Prune.BYTES)
+            @Parameter(value = "reserved-space", since = 48, errorPrefix = Prune.INVALID_SIZE)
             long reservedSpace,
 
-            @Parameter(value = "max-used-space", since = 48, errorPrefix = Prune.BYTES)
+            @Parameter(value = "max-used-space", since = 48, errorPrefix = Prune.INVALID_SIZE)
             long maxUsedSpace,
 
-            @Parameter(value = "min-free-space", since = 48, errorPrefix = Prune.BYTES)
+            @Parameter(value = "min-free-space", since = 48, errorPrefix = Prune.INVALID_SIZE)
             long minFreeSpace) {
-        static final String BYTES = "a size must be a whole number of bytes";
+        static final String INVALID_SIZE = "a size must be a whole number of bytes";
     }
 }

@@ -37,8 +37,8 @@ public record ContainerConfig(
         Optional<ContainerSpec.HealthConfig> healthcheck) {
 
     /// Each port that the container or its image exposes, as `number/protocol`.
-    public List<String> ports(List<String> ofImage) {
-        return ExposedPorts.expandAll(ofImage, exposedPorts.keySet());
+    public List<String> ports(List<String> imagePorts) {
+        return ExposedPorts.expandAll(imagePorts, exposedPorts.keySet());
     }
 
     /// Empty fields use the image's values.

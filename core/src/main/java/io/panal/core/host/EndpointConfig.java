@@ -37,7 +37,7 @@ public record EndpointConfig(
         Map<String, String> driverOpts,
         long gwPriority) {
     /// No settings.
-    public static final EndpointConfig USUAL =
+    public static final EndpointConfig DEFAULT =
             new EndpointConfig(Optional.empty(), List.of(), List.of(), "", "", Map.of(), 0);
 
     /// The chosen addresses.
@@ -51,7 +51,7 @@ public record EndpointConfig(
     /// Whether nothing is chosen. The docker client sends an empty `IPAMConfig` then.
     public boolean hasNoSettings() {
         boolean hasNoAddresses = ipamConfig.stream().allMatch(new Addresses("", "", List.of())::equals);
-        return hasNoAddresses && withoutAddresses().equals(USUAL);
+        return hasNoAddresses && withoutAddresses().equals(DEFAULT);
     }
 
     /// Returns the same settings without chosen IP addresses.

@@ -91,7 +91,7 @@ public record HostConfig(
             option = "--userns",
             instead = "user namespaces are not supported",
             acceptedValues = {"host", "private"})
-    @Refused(field = "Isolation", option = "--isolation", instead = Resources.OF_WINDOWS, acceptedValues = "default")
+    @Refused(field = "Isolation", option = "--isolation", instead = Resources.WINDOWS_ONLY, acceptedValues = "default")
     public record Namespaces(
             String networkMode,
             @JsonProperty("PidMode") String pidMode,
@@ -105,8 +105,8 @@ public record HostConfig(
 
     /// The same container with these shared namespaces.
     ///
-    /// @param usualRuntime the runtime for a container that names no runtime
-    public HostConfig withNamespaceModes(String pidMode, String ipcMode, String usualRuntime) {
+    /// @param defaultRuntime the runtime for a container that names no runtime
+    public HostConfig withNamespaceModes(String pidMode, String ipcMode, String defaultRuntime) {
         var other = new Namespaces(
                 namespaces.networkMode(),
                 pidMode,
@@ -114,7 +114,7 @@ public record HostConfig(
                 namespaces.utsMode(),
                 namespaces.cgroupnsMode(),
                 namespaces.cgroupParent(),
-                namespaces.runtime().isEmpty() ? usualRuntime : namespaces.runtime(),
+                namespaces.runtime().isEmpty() ? defaultRuntime : namespaces.runtime(),
                 namespaces.usernsMode(),
                 namespaces.isolation());
         return withNamespacesAndNames(other, names);
@@ -185,11 +185,11 @@ public record HostConfig(
 
     /// The same container with only those disk shares that its host supports.
     ///
-    /// @param whole    for all disks together
-    /// @param byDevice for single disks
-    public HostConfig withSupportedIoWeights(boolean whole, boolean byDevice) {
-        DiskRates rates = byDevice ? diskRates : diskRates.withoutWeights();
-        return withLimits(whole ? resources : resources.withoutBlkioWeight(), rates, restartPolicy);
+    /// @param supportsWeight    for all disks together
+    /// @param supportsDeviceWeights for single disks
+    public HostConfig withSupportedIoWeights(boolean supportsWeight, boolean supportsDeviceWeights) {
+        DiskRates rates = supportsDeviceWeights ? diskRates : diskRates.withoutWeights();
+        return withLimits(supportsWeight ? resources : resources.withoutBlkioWeight(), rates, restartPolicy);
     }
 
     /// The same container with these links.

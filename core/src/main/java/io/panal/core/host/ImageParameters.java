@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /// Parameters of requests for images.
 public final class ImageParameters {
-    static final String PLATFORM = "failed to parse platform";
+    static final String INVALID_PLATFORM = "failed to parse platform";
 
     private ImageParameters() {}
 
@@ -23,11 +23,11 @@ public final class ImageParameters {
     /// `GET /images/X/json`.
     public record Inspection(
             @Parameter(since = 48) boolean manifests,
-            @Parameter(since = 49, errorPrefix = PLATFORM) Optional<PlatformSpec> platform) {}
+            @Parameter(since = 49, errorPrefix = INVALID_PLATFORM) Optional<PlatformSpec> platform) {}
 
     /// `GET /images/X/history`.
     public record History(
-            @Parameter(since = 48, errorPrefix = PLATFORM) Optional<PlatformSpec> platform) {}
+            @Parameter(since = 48, errorPrefix = INVALID_PLATFORM) Optional<PlatformSpec> platform) {}
 
     /// `GET /images/get`, `GET /images/X/get` and `POST /images/load`.
     ///
@@ -35,13 +35,13 @@ public final class ImageParameters {
     public record Archive(
             List<String> names,
 
-            @Parameter(value = "platform", since = 48, errorPrefix = PLATFORM)
+            @Parameter(value = "platform", since = 48, errorPrefix = INVALID_PLATFORM)
             List<PlatformSpec> platforms) {}
 
     /// `POST /images/X/push`.
     public record Push(
             String tag,
-            @Parameter(since = 46, errorPrefix = PLATFORM) Optional<PlatformSpec> platform) {}
+            @Parameter(since = 46, errorPrefix = INVALID_PLATFORM) Optional<PlatformSpec> platform) {}
 
     /// `DELETE /images/X`.
     ///
@@ -49,5 +49,5 @@ public final class ImageParameters {
     public record Removal(
             boolean force,
             boolean noprune,
-            @Parameter(since = 50, errorPrefix = PLATFORM) List<PlatformSpec> platforms) {}
+            @Parameter(since = 50, errorPrefix = INVALID_PLATFORM) List<PlatformSpec> platforms) {}
 }

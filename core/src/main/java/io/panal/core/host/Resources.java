@@ -12,14 +12,14 @@ import java.util.Optional;
 /// @param pidsLimit  below one for no limit
 /// @param blkioWeight its share of the disks when others use them too, 10 to 1000
 @JsonInclude(Include.NON_DEFAULT)
-@Ignored(fields = "KernelMemory", because = Resources.NO_FILE, option = "--kernel-memory")
-@Ignored(fields = "KernelMemoryTCP", because = Resources.NO_FILE, option = "KernelMemoryTCP")
-@Ignored(fields = "CpuCount", because = Resources.OF_WINDOWS, option = "--cpu-count")
-@Ignored(fields = "CpuPercent", because = Resources.OF_WINDOWS, option = "--cpu-percent")
-@Refused(field = "CpuRealtimePeriod", option = "--cpu-rt-period", instead = Resources.WITHOUT)
-@Refused(field = "CpuRealtimeRuntime", option = "--cpu-rt-runtime", instead = Resources.WITHOUT)
-@Refused(field = "IOMaximumIOps", option = "--io-maxiops", instead = Resources.OF_WINDOWS)
-@Refused(field = "IOMaximumBandwidth", option = "--io-maxbandwidth", instead = Resources.OF_WINDOWS)
+@Ignored(fields = "KernelMemory", because = Resources.NOT_IN_KERNEL, option = "--kernel-memory")
+@Ignored(fields = "KernelMemoryTCP", because = Resources.NOT_IN_KERNEL, option = "KernelMemoryTCP")
+@Ignored(fields = "CpuCount", because = Resources.WINDOWS_ONLY, option = "--cpu-count")
+@Ignored(fields = "CpuPercent", because = Resources.WINDOWS_ONLY, option = "--cpu-percent")
+@Refused(field = "CpuRealtimePeriod", option = "--cpu-rt-period", instead = Resources.OMIT_OPTION)
+@Refused(field = "CpuRealtimeRuntime", option = "--cpu-rt-runtime", instead = Resources.OMIT_OPTION)
+@Refused(field = "IOMaximumIOps", option = "--io-maxiops", instead = Resources.WINDOWS_ONLY)
+@Refused(field = "IOMaximumBandwidth", option = "--io-maxbandwidth", instead = Resources.WINDOWS_ONLY)
 public record Resources(
         long cpuShares,
         @JsonProperty("NanoCpus") long nanoCpus,
@@ -32,9 +32,9 @@ public record Resources(
         long memorySwap,
         Optional<Long> pidsLimit,
         int blkioWeight) {
-    static final String NO_FILE = "current kernels have no such limit";
-    static final String OF_WINDOWS = "only Windows containers use it";
-    static final String WITHOUT = "run the container without it";
+    static final String NOT_IN_KERNEL = "current kernels have no such limit";
+    static final String WINDOWS_ONLY = "only Windows containers use it";
+    static final String OMIT_OPTION = "run the container without it";
 
     /// The same processor limit as a quota.
     Resources withCpuQuota(long quota) {

@@ -5,18 +5,18 @@ import java.util.Optional;
 
 /// `POST /containers/X/update`.
 @GoName("container.UpdateConfig")
-@Ignored(fields = "CgroupParent", because = UpdateContainer.KEPT, option = "--cgroup-parent")
-@Ignored(fields = "Devices", because = UpdateContainer.KEPT, option = "--device")
-@Ignored(fields = "DeviceCgroupRules", because = UpdateContainer.KEPT, option = "--device-cgroup-rule")
-@Ignored(fields = "DeviceRequests", because = UpdateContainer.KEPT, option = "--gpus")
-@Ignored(fields = "Ulimits", because = UpdateContainer.KEPT, option = "--ulimit")
-@Ignored(fields = "MemorySwappiness", because = UpdateContainer.KEPT, option = "--memory-swappiness")
-@Ignored(fields = "OomKillDisable", because = UpdateContainer.KEPT, option = "--oom-kill-disable")
-@Ignored(fields = "BlkioWeightDevice", because = UpdateContainer.KEPT, option = "--blkio-weight-device")
-@Ignored(fields = "BlkioDeviceReadBps", because = UpdateContainer.KEPT, option = "--device-read-bps")
-@Ignored(fields = "BlkioDeviceWriteBps", because = UpdateContainer.KEPT, option = "--device-write-bps")
-@Ignored(fields = "BlkioDeviceReadIOps", because = UpdateContainer.KEPT, option = "--device-read-iops")
-@Ignored(fields = "BlkioDeviceWriteIOps", because = UpdateContainer.KEPT, option = "--device-write-iops")
+@Ignored(fields = "CgroupParent", because = UpdateContainer.FIXED_AT_CREATION, option = "--cgroup-parent")
+@Ignored(fields = "Devices", because = UpdateContainer.FIXED_AT_CREATION, option = "--device")
+@Ignored(fields = "DeviceCgroupRules", because = UpdateContainer.FIXED_AT_CREATION, option = "--device-cgroup-rule")
+@Ignored(fields = "DeviceRequests", because = UpdateContainer.FIXED_AT_CREATION, option = "--gpus")
+@Ignored(fields = "Ulimits", because = UpdateContainer.FIXED_AT_CREATION, option = "--ulimit")
+@Ignored(fields = "MemorySwappiness", because = UpdateContainer.FIXED_AT_CREATION, option = "--memory-swappiness")
+@Ignored(fields = "OomKillDisable", because = UpdateContainer.FIXED_AT_CREATION, option = "--oom-kill-disable")
+@Ignored(fields = "BlkioWeightDevice", because = UpdateContainer.FIXED_AT_CREATION, option = "--blkio-weight-device")
+@Ignored(fields = "BlkioDeviceReadBps", because = UpdateContainer.FIXED_AT_CREATION, option = "--device-read-bps")
+@Ignored(fields = "BlkioDeviceWriteBps", because = UpdateContainer.FIXED_AT_CREATION, option = "--device-write-bps")
+@Ignored(fields = "BlkioDeviceReadIOps", because = UpdateContainer.FIXED_AT_CREATION, option = "--device-read-iops")
+@Ignored(fields = "BlkioDeviceWriteIOps", because = UpdateContainer.FIXED_AT_CREATION, option = "--device-write-iops")
 public record UpdateContainer(@JsonUnwrapped Resources resources, Optional<RestartPolicy> restartPolicy) {
-    static final String KEPT = "it cannot be changed after the container was created";
+    static final String FIXED_AT_CREATION = "it cannot be changed after the container was created";
 }

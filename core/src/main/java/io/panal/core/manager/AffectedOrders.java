@@ -45,18 +45,18 @@ final class AffectedOrders {
 
     static Dispatcher.Invalidation collect(Batch batch, View before, View after) {
         Collector collector = new Collector();
-        List<Volume> cameOrWent = new ArrayList<>();
+        List<Volume> createdOrDeleted = new ArrayList<>();
         for (Change change : batch.changes()) {
             switch (change) {
                 case Change.Put(Task task) -> collector.addTaskChange(before.tasks().find(task.id()), task, after);
                 case Change.Put(Stored<?> object) -> {
                     if (object instanceof Volume volume
                             && before.volumes().find(volume.id()).isEmpty()) {
-                        cameOrWent.add(volume);
+                        createdOrDeleted.add(volume);
                     }
-                    collector.everyNode |=
+                    collector.affectsAllNodes |=
                             object instanceof Service service && changesHostChecks(service, before, after);
-                    collector.everyNode |= object instanceof Node node
+                    collector.affectsAllNodes |= object instanceof Node node
                             && before.nodes().find(node.id()).isEmpty();
                     collectPreviousVersion(object, before, collector);
                     collector.add(object, after);
@@ -64,23 +64,23 @@ final class AffectedOrders {
                 case Change.Delete(String kind, String id) ->
                     before.find(kind, id).ifPresent(previous -> {
                         collector.add(previous, before);
-                        collector.everyNode |= previous instanceof Node;
-                        collector.everyNode |= previous instanceof Service service
+                        collector.affectsAllNodes |= previous instanceof Node;
+                        collector.affectsAllNodes |= previous instanceof Service service
                                 && HostRequirements.of(service, before).isPresent();
-                        collector.everyRoute |=
+                        collector.affectsAllRoutes |=
                                 previous instanceof Node node && !node.release().equals(Release.CURRENT);
                         if (previous instanceof Volume volume) {
-                            cameOrWent.add(volume);
+                            createdOrDeleted.add(volume);
                         }
                     });
             }
         }
-        VolumeClaims.tasksMounting(cameOrWent, after).forEach(task -> collector.add(task, after));
+        VolumeClaims.tasksMounting(createdOrDeleted, after).forEach(task -> collector.add(task, after));
 
-        if (collector.everyRoute) {
+        if (collector.affectsAllRoutes) {
             Routes.claimants(after).forEach(service -> collector.markRoutes(service, after));
         }
-        return new Dispatcher.Invalidation(collector.nodes, collector.networks, collector.volumes, collector.everyNode);
+        return new Dispatcher.Invalidation(collector.nodes, collector.networks, collector.volumes, collector.affectsAllNodes);
     }
 
     private static boolean changesHostChecks(Service service, View before, View after) {
@@ -102,8 +102,8 @@ final class AffectedOrders {
         private final Map<Id<Network>, NetworkChanges> networks = new LinkedHashMap<>();
 
         private final Map<Id<Node>, Set<Id<Volume>>> volumes = new LinkedHashMap<>();
-        private boolean everyNode;
-        private boolean everyRoute;
+        private boolean affectsAllNodes;
+        private boolean affectsAllRoutes;
 
         void add(Stored<?> object, View view) {
             switch (object) {
@@ -146,7 +146,7 @@ final class AffectedOrders {
                             || Routes.isTargetOfFiles(service.spec(), view)) {
                         markRoutes(service, view);
                     }
-                    everyRoute |= Routes.affectsOtherRoutes(service.spec(), view);
+                    affectsAllRoutes |= Routes.affectsOtherRoutes(service.spec(), view);
                     // A router of a higher priority may hide theirs.
                     RouteLink.COVERS
                             .namesOf(service.spec())
@@ -162,12 +162,12 @@ final class AffectedOrders {
                 case Revision revision -> view.tasksFrom(revision.id()).forEach(task -> add(task, view));
                 // Its settings say whether Traefik's labels give routes.
                 case Cluster _ -> {
-                    everyNode = true;
-                    everyRoute = true;
+                    affectsAllNodes = true;
+                    affectsAllRoutes = true;
                     Routes.targetsOfFiles(view).forEach(target -> markInIngress(target, view));
                     Routes.authServicesOfFiles(view).forEach(auth -> markInIngress(auth, view));
                 }
-                case Certificate _, Issuer _ -> everyNode = true;
+                case Certificate _, Issuer _ -> affectsAllNodes = true;
                 // A new secret of a stack may take the place of the one that a label has meant so far.
                 case Secret _ ->
                     view.servicesClaimingRoutes().stream()
@@ -181,7 +181,7 @@ final class AffectedOrders {
 
         /// All nodes get the certificates of the hosts that have routes.
         private void markRoutes(Service service, View view) {
-            everyNode = true;
+            affectsAllNodes = true;
             markInIngress(service, view);
             Routes.affectedAuthServices(service.spec(), view).forEach(auth -> markInIngress(auth, view));
         }
@@ -191,10 +191,10 @@ final class AffectedOrders {
         }
 
         void addTaskChange(Optional<Task> previous, Task next, View view) {
-            if (previous.filter(known -> hasSameOrder(known, next, view)).isPresent()) {
+            if (previous.filter(previousTask -> hasSameOrder(previousTask, next, view)).isPresent()) {
                 markEndpoints(next);
             } else {
-                previous.ifPresent(known -> add(known, view));
+                previous.ifPresent(previousTask -> add(previousTask, view));
                 add(next, view);
             }
         }
@@ -217,15 +217,15 @@ final class AffectedOrders {
 
         /// All nodes must learn when a node's addresses change or it stops being a manager.
         void addNodeChange(Stored<?> previous, Stored<?> next, View view) {
-            if (previous instanceof Node one && next instanceof Node other) {
-                if (!one.status().addr().equals(other.status().addr()) || one.transferPort() != other.transferPort()) {
-                    view.volumesOn(one.id()).forEach(volume -> add(volume, view));
+            if (previous instanceof Node previousNode && next instanceof Node nextNode) {
+                if (!previousNode.status().addr().equals(nextNode.status().addr()) || previousNode.transferPort() != nextNode.transferPort()) {
+                    view.volumesOn(previousNode.id()).forEach(volume -> add(volume, view));
                 }
                 // Some rules wait for the last node's upgrade.
-                everyRoute |= !one.release().equals(other.release());
-                everyNode |= !one.managerAddress().equals(other.managerAddress())
-                        || !one.senderAddresses().equals(other.senderAddresses())
-                        || (!view.movingAddresses().isEmpty() && AddressCandidates.affectsCandidates(one, other));
+                affectsAllRoutes |= !previousNode.release().equals(nextNode.release());
+                affectsAllNodes |= !previousNode.managerAddress().equals(nextNode.managerAddress())
+                        || !previousNode.senderAddresses().equals(nextNode.senderAddresses())
+                        || (!view.movingAddresses().isEmpty() && AddressCandidates.affectsCandidates(previousNode, nextNode));
             }
         }
 

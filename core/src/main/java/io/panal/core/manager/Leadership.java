@@ -69,8 +69,8 @@ final class Leadership {
     private final Id<Node> self;
     private final MemberReconciler members;
     private View view;
-    private Optional<InFlightBatch> underway = Optional.empty();
-    private Optional<Instant> doubtful = Optional.empty();
+    private Optional<InFlightBatch> inFlight = Optional.empty();
+    private Optional<Instant> barrierAt = Optional.empty();
     private final ServiceSweep sweep;
     private final VolumeSteps volumes = new VolumeSteps();
     private final Scaler scaler = new Scaler();
@@ -78,37 +78,37 @@ final class Leadership {
     private final RouteTraffic traffic = new RouteTraffic();
     private final ErrorGate errorGate = new ErrorGate();
     private final DecisionRecorder recorder = new DecisionRecorder();
-    private Instant overdue = Instant.EPOCH;
-    private boolean postponed;
+    private Instant overdueAt = Instant.EPOCH;
+    private boolean hasPostponedWork;
     /// Whether the effects of the present event have a response to an administrator or a node.
     private boolean hasUnsentResponse;
     /// Whether the last turn took so long that the orders wait for the next event, though never for two.
     private boolean hasPostponedOrders;
 
     private int batchChanges;
-    private long batches;
+    private long batchCount;
 
     /// What lasts from term to term.
     ///
     /// @param batches how many batches this node has proposed so far, so that no number is used twice
     record InheritedState(long batches, MemberReconciler members, Liveness liveness) {}
 
-    Leadership(Led led, Limits limits, CpuClock cpuClock, Instant now, InheritedState inherited) {
-        this.term = led.term();
+    Leadership(Led election, Limits limits, CpuClock cpuClock, Instant now, InheritedState inherited) {
+        this.term = election.term();
         this.limits = limits;
         this.cpuClock = cpuClock;
         this.sweep = new ServiceSweep(limits);
         this.batchChanges = limits.batchChanges();
-        this.names = new IdGenerator(led.chance().names());
-        this.secrets = new KeySequence(led.chance().secrets());
-        this.view = led.view();
-        this.self = led.self();
-        this.batches = inherited.batches();
+        this.names = new IdGenerator(election.chance().names());
+        this.secrets = new KeySequence(election.chance().secrets());
+        this.view = election.view();
+        this.self = election.self();
+        this.batchCount = inherited.batches();
         this.members = inherited.members();
         members.reset();
-        this.time = startTermClock(led.view(), now);
+        this.time = startTermClock(election.view(), now);
         this.dispatcher = new Dispatcher(limits, toTermTime(now), inherited.liveness());
-        dispatcher.leases().creditElection(led.idleTime());
+        dispatcher.leases().creditElection(election.idleTime());
         this.quarantine = dispatcher.quarantine();
     }
 
@@ -132,13 +132,13 @@ final class Leadership {
 
     /// Moves the leader's own deadlines with the clock, and examines all services again, because their deadlines
     /// are in the state.
-    void onClockJumped(Duration by) {
-        Duration leap = time.onClockJump(by);
+    void onClockJumped(Duration offset) {
+        Duration leap = time.onClockJump(offset);
         dispatcher.onClockJumped(leap, time.jumps());
         scaler.reset();
-        doubtful = doubtful.map(until -> until.plus(leap));
+        barrierAt = barrierAt.map(until -> until.plus(leap));
         restartReconciliation();
-        overdue = Instant.EPOCH;
+        overdueAt = Instant.EPOCH;
     }
 
     /// Examines everything again, because what earlier turns have seen may not hold.
@@ -154,25 +154,25 @@ final class Leadership {
     }
 
     long batchCount() {
-        return batches;
+        return batchCount;
     }
 
-    void onRequest(Asked asked, Instant now, List<ManagerEffect> effects) {
-        int ahead = requests.countAhead(asked);
+    void onRequest(Asked event, Instant now, List<ManagerEffect> effects) {
+        int ahead = requests.countAhead(event);
         if (ahead >= limits.waitingRequests()) {
             effects.add(new ManagerEffect.Reply(
-                    asked.request(),
+                    event.request(),
                     new Response.Unavailable("%d requests are already waiting: try again".formatted(ahead))));
             return;
         }
-        requests.add(asked, toTermTime(now));
+        requests.add(event, toTermTime(now));
     }
 
     /// Returns nothing for a batch of an earlier term.
     private Optional<InFlightBatch> takeInFlight(long batch) {
-        Optional<InFlightBatch> done = underway.filter(known -> known.number() == batch);
+        Optional<InFlightBatch> done = inFlight.filter(proposed -> proposed.number() == batch);
         if (done.isPresent()) {
-            underway = Optional.empty();
+            inFlight = Optional.empty();
         }
         return done;
     }
@@ -182,8 +182,8 @@ final class Leadership {
         if (done.isEmpty()) {
             return;
         }
-        if (doubtful.isPresent()) {
-            doubtful = Optional.empty();
+        if (barrierAt.isPresent()) {
+            barrierAt = Optional.empty();
             restartReconciliation();
             recorder.retainRecorded(event.view().decisions());
             dispatcher.invalidateAllOrders();
@@ -245,18 +245,18 @@ final class Leadership {
         }
     }
 
-    void onKernelsResponded(Map<Id<Node>, Duration> ago) {
-        dispatcher.onKernelsResponded(ago, view);
+    void onKernelsResponded(Map<Id<Node>, Duration> sinceLastResponse) {
+        dispatcher.onKernelsResponded(sinceLastResponse, view);
     }
 
-    /// @param parting the answer to requests that may or may not have been carried out
-    void onAbandoned(long batch, Response parting, Instant now, List<ManagerEffect> effects) {
+    /// @param errorResponse the answer to requests that may or may not have been carried out
+    void onAbandoned(long batch, Response errorResponse, Instant now, List<ManagerEffect> effects) {
         takeInFlight(batch).ifPresent(lost -> {
-            lost.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.requestId(), parting)));
+            lost.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.requestId(), errorResponse)));
             dispatcher.requeueReports();
-            overdue = Instant.EPOCH;
+            overdueAt = Instant.EPOCH;
             batchChanges = Math.max(1, batchChanges / 2);
-            doubtful = Optional.of(toTermTime(now).plus(limits.proposalRetryDelay()));
+            barrierAt = Optional.of(toTermTime(now).plus(limits.proposalRetryDelay()));
         });
     }
 
@@ -264,8 +264,8 @@ final class Leadership {
     /// batch contains only the request that is too large.
     void onTooLarge(long batch, Instant now, List<ManagerEffect> effects) {
         if (batchChanges == 1) {
-            if (underway.filter(known ->
-                            known.number() == batch && known.responses().isEmpty())
+            if (inFlight.filter(proposed ->
+                            proposed.number() == batch && proposed.responses().isEmpty())
                     .isPresent()) {
                 dispatcher.rejectOversizedReports();
             }
@@ -275,7 +275,7 @@ final class Leadership {
         takeInFlight(batch).ifPresent(refused -> {
             refused.responses().reversed().forEach(waiting -> requests.putBack(waiting.event(), toTermTime(now)));
             dispatcher.requeueReports();
-            overdue = Instant.EPOCH;
+            overdueAt = Instant.EPOCH;
             batchChanges = refused.responses().isEmpty() ? batchChanges / 2 : 1;
             restartReconciliation();
         });
@@ -293,10 +293,10 @@ final class Leadership {
     }
 
     /// Answers all waiting requests, because this node no longer leads.
-    void end(Response parting, List<ManagerEffect> effects) {
-        underway.ifPresent(batch ->
-                batch.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.requestId(), parting))));
-        requests.stream().forEach(asked -> effects.add(new ManagerEffect.Reply(asked.request(), parting)));
+    void end(Response errorResponse, List<ManagerEffect> effects) {
+        inFlight.ifPresent(batch ->
+                batch.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.requestId(), errorResponse))));
+        requests.stream().forEach(event -> effects.add(new ManagerEffect.Reply(event.request(), errorResponse)));
     }
 
     /// Runs a turn if there is something to do and no batch is waiting for its commit. Then sends the nodes their
@@ -309,12 +309,12 @@ final class Leadership {
             effects.add(new ManagerEffect.Counted(routes));
             errorGate.evictStale(view);
         });
-        members.startNextChange(view, underway.isEmpty() && doubtful.isEmpty(), self, now).ifPresent(effects::add);
-        if (underway.isEmpty() && doubtful.isPresent()) {
-            if (!doubtful.get().isAfter(now)) {
+        members.startNextChange(view, inFlight.isEmpty() && barrierAt.isEmpty(), self, now).ifPresent(effects::add);
+        if (inFlight.isEmpty() && barrierAt.isPresent()) {
+            if (!barrierAt.get().isAfter(now)) {
                 propose(new Batch(now, List.of()), List.of(), effects);
             }
-        } else if (underway.isEmpty()) {
+        } else if (inFlight.isEmpty()) {
             List<Id<Service>> released = quarantine.releaseDue(now);
             if (!released.isEmpty()) {
                 released.forEach(agenda::wake);
@@ -329,7 +329,7 @@ final class Leadership {
                     || !dispatcher.isIdle()
                     || !agenda.isIdle()
                     || members.needsTurn()
-                    || postponed
+                    || hasPostponedWork
                     || scaler.wakeAt(view).filter(at -> !at.isAfter(now)).isPresent()
                     || verdicts.wakeAt(view).filter(at -> !at.isAfter(now)).isPresent()
                     || dispatcher
@@ -337,7 +337,7 @@ final class Leadership {
                             .wakeAt(view)
                             .filter(at -> !at.isAfter(now))
                             .isPresent()
-                    || !overdue.isAfter(now)
+                    || !overdueAt.isAfter(now)
                     || !volumes.wakeAt().isAfter(now)) {
                 runTurn(now, effects);
             }
@@ -372,7 +372,7 @@ final class Leadership {
         try {
             admit(turn, responses, effects);
             scaler.reconcile(turn).map(ManagerEffect.Measured::new).ifPresent(effects::add);
-            overdue = TurnSteps.run(
+            overdueAt = TurnSteps.run(
                     turn, new TurnSteps.LeaderState(agenda, rollouts, dispatcher, volumes, members, verdicts), secrets);
             decisions = recorder.record(turn);
         } catch (RuntimeException | StackOverflowError failure) {
@@ -381,7 +381,7 @@ final class Leadership {
             }
             return;
         }
-        postponed = turn.hasPostponedWork();
+        hasPostponedWork = turn.hasPostponedWork();
 
         if (turn.draft().isEmpty()
                 && decisions.isEmpty()
@@ -395,15 +395,15 @@ final class Leadership {
 
     /// @param responses receives the requests that wait for the commit
     private void admit(Turn turn, List<PendingResponse> responses, List<ManagerEffect> effects) {
-        requests.admit(turn, asked -> {
-            turn.setSuspect(new Turn.Suspect.OfRequest(asked.request()));
-            Response response = Control.apply(asked.command(), turn, members.voters(), dispatcher.unclaimed());
+        requests.admit(turn, event -> {
+            turn.setSuspect(new Turn.Suspect.OfRequest(event.request()));
+            Response response = Control.apply(event.command(), turn, members.voters(), dispatcher.unclaimed());
             // The indexes must take the change here, or every manager would fail on it after the commit.
             View _ = turn.view();
             if (response instanceof Response.Done) {
-                responses.add(new PendingResponse(asked, response));
+                responses.add(new PendingResponse(event, response));
             } else {
-                effects.add(new ManagerEffect.Reply(asked.request(), response));
+                effects.add(new ManagerEffect.Reply(event.request(), response));
             }
         });
         turn.clearSuspect();
@@ -429,7 +429,7 @@ final class Leadership {
             }
         });
         restartReconciliation();
-        postponed = true;
+        hasPostponedWork = true;
         return true;
     }
 
@@ -440,9 +440,9 @@ final class Leadership {
     }
 
     private void propose(Batch batch, List<PendingResponse> responses, List<ManagerEffect> effects) {
-        batches++;
-        underway = Optional.of(new InFlightBatch(batches, batch, responses));
-        effects.add(new ManagerEffect.Propose(term, batches, batch));
+        batchCount++;
+        inFlight = Optional.of(new InFlightBatch(batchCount, batch, responses));
+        effects.add(new ManagerEffect.Propose(term, batchCount, batch));
     }
 
     Optional<Instant> wakeAt() {
@@ -450,10 +450,10 @@ final class Leadership {
         dispatcher.ordersAt().ifPresent(times::add);
         members.wakeAt().ifPresent(times::add);
         traffic.wakeAt().ifPresent(times::add);
-        if (underway.isEmpty() && doubtful.isPresent()) {
-            times.add(doubtful.get());
-        } else if (underway.isEmpty()) {
-            (agenda.isIdle() && !postponed ? agenda.wakeAt() : Optional.of(Instant.EPOCH)).ifPresent(times::add);
+        if (inFlight.isEmpty() && barrierAt.isPresent()) {
+            times.add(barrierAt.get());
+        } else if (inFlight.isEmpty()) {
+            (agenda.isIdle() && !hasPostponedWork ? agenda.wakeAt() : Optional.of(Instant.EPOCH)).ifPresent(times::add);
             times.add(sweep.wakeAt());
             times.add(requests.wakeAt());
             times.add(agenda.deployerWorkAt());

@@ -38,7 +38,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
     private final Liveness liveness;
     private Optional<Leadership> leadership = Optional.empty();
     private final MemberReconciler members = new MemberReconciler();
-    private long batches;
+    private long batchCount;
     private CpuClock cpuClock = CpuClock.STOPPED;
 
     public Manager() {
@@ -80,17 +80,17 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
             case Led led -> {
                 stepDown(Responses.NO_LEADER, effects);
                 leadership = Optional.of(new Leadership(
-                        led, limits, cpuClock, now, new Leadership.InheritedState(batches, members, liveness)));
+                        led, limits, cpuClock, now, new Leadership.InheritedState(batchCount, members, liveness)));
             }
             case Deposed _ -> stepDown(Responses.NO_LEADER, effects);
             case Abandoned(long batch, String _) ->
                 leadership.ifPresent(term -> term.onAbandoned(batch, Responses.NO_LEADER, now, effects));
             case TooLarge(long batch) -> leadership.ifPresent(term -> term.onTooLarge(batch, now, effects));
-            case ManagerEvent.OfMembers news ->
-                members.onEvent(news, leadership.map(term -> term.toTermTime(now)).orElse(now));
+            case ManagerEvent.OfMembers memberEvent ->
+                members.onEvent(memberEvent, leadership.map(term -> term.toTermTime(now)).orElse(now));
             case ManagerEvent.MembershipReported reported ->
                 leadership.ifPresent(term -> term.dispatcher().onMembershipReported(reported));
-            case Asked asked -> onRequest(asked, now, effects);
+            case Asked request -> onRequest(request, now, effects);
             case Committed committed -> leadership.ifPresent(term -> term.onCommitted(committed, effects));
             case SessionOpened opened ->
                 leadership.ifPresent(term -> term.dispatcher().onSessionOpened(opened, term.toTermTime(now)));
@@ -123,18 +123,18 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
         }
     }
 
-    private void stepDown(Response parting, List<ManagerEffect> effects) {
+    private void stepDown(Response errorResponse, List<ManagerEffect> effects) {
         leadership.ifPresent(term -> {
-            term.end(parting, effects);
-            batches = term.batchCount();
+            term.end(errorResponse, effects);
+            batchCount = term.batchCount();
         });
         leadership = Optional.empty();
     }
 
-    private void onRequest(Asked asked, Instant now, List<ManagerEffect> effects) {
+    private void onRequest(Asked event, Instant now, List<ManagerEffect> effects) {
         leadership.ifPresentOrElse(
-                term -> term.onRequest(asked, now, effects),
-                () -> effects.add(new ManagerEffect.Reply(asked.request(), Responses.NO_LEADER)));
+                term -> term.onRequest(event, now, effects),
+                () -> effects.add(new ManagerEffect.Reply(event.request(), Responses.NO_LEADER)));
     }
 
     @Override

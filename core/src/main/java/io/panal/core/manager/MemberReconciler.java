@@ -23,10 +23,10 @@ import java.util.TreeMap;
 ///
 /// It outlives a term, because a change that it has begun may do so too.
 final class MemberReconciler {
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     /// A joining node repeats its offer, so an older one comes from a node that has gone.
-    private static final Duration OFFER_LIFE = Duration.ofSeconds(5);
+    private static final Duration OFFER_TTL = Duration.ofSeconds(5);
 
     private record Offer(ManagerEvent.MemberOffered event, Instant receivedAt) {}
 
@@ -34,13 +34,13 @@ final class MemberReconciler {
     private final Map<Id<Node>, Offer> offers = new LinkedHashMap<>();
 
     private Voters voters = Voters.UNKNOWN;
-    private Optional<ManagerEffect.OfMembers> underway = Optional.empty();
+    private Optional<ManagerEffect.OfMembers> runningOperation = Optional.empty();
 
     /// Who has answered the roll call that has just ended.
-    private Optional<Set<Id<Node>>> present = Optional.empty();
+    private Optional<Set<Id<Node>>> rollCallResponders = Optional.empty();
 
     private Optional<Instant> pausedUntil = Optional.empty();
-    private boolean hasNews;
+    private boolean needsTurn;
 
     Voters voters() {
         return voters;
@@ -48,36 +48,36 @@ final class MemberReconciler {
 
     /// Whether [#record] has something to look at although the state is unchanged.
     boolean needsTurn() {
-        return hasNews;
+        return needsTurn;
     }
 
     /// Forgets what depends on the term or on its clock.
     void reset() {
         offers.clear();
-        present = Optional.empty();
+        rollCallResponders = Optional.empty();
         pausedUntil = Optional.empty();
-        hasNews = true;
+        needsTurn = true;
     }
 
     void onEvent(ManagerEvent.OfMembers event, Instant now) {
         switch (event) {
-            case ManagerEvent.MembersSeen(Voters seen) -> voters = seen;
+            case ManagerEvent.MembersSeen(Voters currentVoters) -> voters = currentVoters;
             case ManagerEvent.MemberOffered offer -> offers.put(offer.node(), new Offer(offer, now));
-            case ManagerEvent.RollCalled(Set<Id<Node>> answered) -> {
-                underway = Optional.empty();
-                present = Optional.of(answered);
+            case ManagerEvent.RollCalled(Set<Id<Node>> responders) -> {
+                runningOperation = Optional.empty();
+                rollCallResponders = Optional.of(responders);
             }
             case ManagerEvent.ChangeEnded(boolean isDone) -> {
-                underway = Optional.empty();
-                pausedUntil = isDone ? Optional.empty() : Optional.of(now.plus(PAUSE));
+                runningOperation = Optional.empty();
+                pausedUntil = isDone ? Optional.empty() : Optional.of(now.plus(RETRY_DELAY));
             }
         }
-        hasNews = true;
+        needsTurn = true;
     }
 
     /// Writes the records that differ from what is observed.
     void record(Turn turn) {
-        hasNews = false;
+        needsTurn = false;
         computeNodeUpdates(turn.view()).forEach(turn::put);
     }
 
@@ -95,23 +95,23 @@ final class MemberReconciler {
     }
 
     private Membership observe(Node node) {
-        Membership known = node.membership();
+        Membership stored = node.membership();
         // During a change nobody gains or loses a vote for certain.
-        boolean isCertain = voters.isSettled() && underway.stream().allMatch(ManagerEffect.CallRoll.class::isInstance);
-        Optional<LogId> member = isCertain ? voters.logOf(node.id()) : known.member();
-        boolean mayVote = isCertain ? member.isPresent() : known.phase() != Phase.WORKER;
+        boolean isCertain = voters.isSettled() && runningOperation.stream().allMatch(ManagerEffect.CallRoll.class::isInstance);
+        Optional<LogId> member = isCertain ? voters.logOf(node.id()) : stored.member();
+        boolean mayVote = isCertain ? member.isPresent() : stored.phase() != Phase.WORKER;
         Phase ofManager = member.isPresent() ? Phase.VOTER : Phase.JOINING;
         Phase ofWorker = mayVote ? Phase.LEAVING : Phase.WORKER;
         Phase phase = node.isManager() ? ofManager : ofWorker;
-        Optional<LogId> replaced = known.member().equals(member) ? Optional.empty() : known.member();
+        Optional<LogId> replaced = stored.member().equals(member) ? Optional.empty() : stored.member();
         Optional<LogId> leftOver =
-                isCertain && phase == Phase.WORKER ? known.report().flatMap(Membership.Report::log) : Optional.empty();
+                isCertain && phase == Phase.WORKER ? stored.report().flatMap(Membership.Report::log) : Optional.empty();
         Optional<LogId> dismissed = replaced.or(() -> leftOver)
                 // A log of another generation may have the only copy of some changes.
                 .filter(log -> log.generation() == voters.generation())
-                .or(known::dismissed);
+                .or(stored::dismissed);
         return new Membership(
-                phase, member, member.isPresent() && voters.answering().contains(node.id()), dismissed, known.report());
+                phase, member, member.isPresent() && voters.answering().contains(node.id()), dismissed, stored.report());
     }
 
     /// Begins the next change, if one is needed and safe.
@@ -119,26 +119,26 @@ final class MemberReconciler {
     /// @param view the committed state
     /// @param isLatest whether no batch is under way, which could dismiss the log that is added
     Optional<ManagerEffect.OfMembers> startNextChange(View view, boolean isLatest, Id<Node> self, Instant now) {
-        Optional<Set<Id<Node>>> answered = present;
-        present = Optional.empty();
+        Optional<Set<Id<Node>>> responders = rollCallResponders;
+        rollCallResponders = Optional.empty();
         pausedUntil = pausedUntil.filter(now::isBefore);
-        if (underway.isPresent()
+        if (runningOperation.isPresent()
                 || pausedUntil.isPresent()
                 || !voters.isSettled()
                 || view.cluster().isEmpty()) {
             return Optional.empty();
         }
-        offers.values().removeIf(offer -> offer.receivedAt().plus(OFFER_LIFE).isBefore(now));
+        offers.values().removeIf(offer -> offer.receivedAt().plus(OFFER_TTL).isBefore(now));
         Optional<Id<Node>> leaver = findMemberToRemove(view, self);
         if ((leaver.isEmpty() && offers.isEmpty()) || !computeNodeUpdates(view).isEmpty()) {
             return Optional.empty();
         }
-        underway = leaver.flatMap(node -> planRemoval(node, self, answered, view))
+        runningOperation = leaver.flatMap(node -> planRemoval(node, self, responders, view))
                 .or(() -> isLatest ? planAddition(view) : Optional.empty());
-        if (underway.isEmpty() && answered.isPresent()) {
-            pausedUntil = Optional.of(now.plus(PAUSE));
+        if (runningOperation.isEmpty() && responders.isPresent()) {
+            pausedUntil = Optional.of(now.plus(RETRY_DELAY));
         }
-        return underway;
+        return runningOperation;
     }
 
     /// The next member to remove: silent ones first, the leader last.
@@ -165,17 +165,17 @@ final class MemberReconciler {
     /// The leader hands over instead of removing itself. If it died halfway, it could have the longest log
     /// without being a member, and nobody could be elected.
     private Optional<ManagerEffect.OfMembers> planRemoval(
-            Id<Node> node, Id<Node> self, Optional<Set<Id<Node>>> answered, View view) {
+            Id<Node> node, Id<Node> self, Optional<Set<Id<Node>>> responders, View view) {
         List<Id<Node>> others = voters.nodesExcept(node);
-        if (answered.isEmpty()) {
+        if (responders.isEmpty()) {
             return Optional.of(new ManagerEffect.CallRoll(others));
         }
-        if (!Voters.isMajority(answered.get(), others)) {
+        if (!Voters.isMajority(responders.get(), others)) {
             return Optional.empty();
         }
         return node.equals(self)
                 ? others.stream()
-                        .filter(other -> answered.get().contains(other) && isDesired(other, view))
+                        .filter(other -> responders.get().contains(other) && isDesired(other, view))
                         .findFirst()
                         .map(ManagerEffect.HandOver::new)
                 : Optional.of(new ManagerEffect.RemoveMember(node));
@@ -199,10 +199,10 @@ final class MemberReconciler {
                 .find(offer.node())
                 .filter(node -> node.isManager() && node.managerAddress().isPresent())
                 .map(Node::membership)
-                .filter(known ->
-                        !known.dismissed().equals(log) && !known.member().equals(log))
-                .filter(known ->
-                        known.report().stream().allMatch(report -> report.log().equals(log)))
+                .filter(membership ->
+                        !membership.dismissed().equals(log) && !membership.member().equals(log))
+                .filter(membership ->
+                        membership.report().stream().allMatch(report -> report.log().equals(log)))
                 .isPresent();
     }
 

@@ -155,11 +155,11 @@ public final class Projection {
     private void simulateNodeReports(Turn turn) {
         for (Task task : tasks.stream().flatMap(first -> tasksInSameSlot(first, view)).toList()) {
             TaskState goal = task.isDesired() ? TaskState.RUNNING : TaskState.SHUTDOWN;
-            boolean isHeard = task.nodeId()
+            boolean isNodeUp = task.nodeId()
                     .flatMap(view.nodes()::find)
                     .filter(host -> !host.isDown())
                     .isPresent();
-            if (isHeard
+            if (isNodeUp
                     && task.isAssigned()
                     && !task.isEnded()
                     && task.desiredState() != TaskState.READY
@@ -195,10 +195,10 @@ public final class Projection {
     }
 
     /// Waits pass, but the time of day stands still, so that no schedule begins anything.
-    private void runTurn(Consumer<Turn> news) {
+    private void runTurn(Consumer<Turn> simulatedChanges) {
         var turn = new Turn(view, new Moment(begin.plus(elapsed), ClockJumps.NONE, elapsed), names, LIMITS);
         turn.restrictToServices(services::contains);
-        news.accept(turn);
+        simulatedChanges.accept(turn);
         memory.agenda().advanceTo(turn.now());
         Instant _ = TurnSteps.decide(turn, memory, secrets);
         view = turn.view();

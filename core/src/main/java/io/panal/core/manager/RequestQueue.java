@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 final class RequestQueue {
     /// The admissions of all busy deployers together get one part in so many of the leader's time. Most commands
     /// cause some times more work in the steps and orders that follow.
-    private static final int TIME_PARTS = 20;
+    private static final int CPU_SHARE_DIVISOR = 20;
     /// A deployer that has been idle starts with the credit of this period, enough for an ordinary deployment.
     private static final Duration BURST = Duration.ofSeconds(8);
     /// One command's cost delays the next command at most so long.
@@ -46,12 +46,12 @@ final class RequestQueue {
     private static final class Bucket {
         private final Deque<QueuedRequest> waiting = new ArrayDeque<>();
         /// The time from which the deployer has credit again.
-        private Instant paidAt = Instant.EPOCH;
+        private Instant creditAt = Instant.EPOCH;
 
         Instant dueAt() {
             return waiting.isEmpty()
                     ? Instant.MAX
-                    : Collections.max(List.of(paidAt, waiting.getFirst().since()));
+                    : Collections.max(List.of(creditAt, waiting.getFirst().since()));
         }
     }
 
@@ -103,7 +103,7 @@ final class RequestQueue {
         }
         buckets.values()
                 .removeIf(bucket ->
-                        bucket.waiting.isEmpty() && bucket.paidAt.plus(BURST).isBefore(now));
+                        bucket.waiting.isEmpty() && bucket.creditAt.plus(BURST).isBefore(now));
         if (wakeAt().isAfter(now) || pacer.yieldsTo(turn)) {
             return;
         }
@@ -111,7 +111,7 @@ final class RequestQueue {
         while (!turn.isFull() && !slice.isOver()) {
             Optional<Bucket> next = buckets.values().stream()
                     .filter(bucket -> !bucket.dueAt().isAfter(now))
-                    .min(Comparator.comparing(bucket -> bucket.paidAt));
+                    .min(Comparator.comparing(bucket -> bucket.creditAt));
             if (next.isEmpty()) {
                 break;
             }
@@ -126,12 +126,12 @@ final class RequestQueue {
     private void charge(Bucket bucket, Duration cost, Instant now) {
         Instant busyFrom = now.minus(BURST.dividedBy(2));
         long busy = buckets.values().stream()
-                .filter(other -> other.paidAt.isAfter(busyFrom))
+                .filter(other -> other.creditAt.isAfter(busyFrom))
                 .count();
-        long sharers = bucket.paidAt.isAfter(busyFrom) ? busy : 1;
+        long sharers = bucket.creditAt.isAfter(busyFrom) ? busy : 1;
         Instant paidAt =
-                Collections.max(List.of(bucket.paidAt, now.minus(BURST))).plus(cost.multipliedBy(TIME_PARTS * sharers));
-        bucket.paidAt = Collections.min(List.of(paidAt, now.plus(DELAY_MAX)));
+                Collections.max(List.of(bucket.creditAt, now.minus(BURST))).plus(cost.multipliedBy(CPU_SHARE_DIVISOR * sharers));
+        bucket.creditAt = Collections.min(List.of(paidAt, now.plus(DELAY_MAX)));
     }
 
     /// Removes and returns the deployers' commands that have waited too long.

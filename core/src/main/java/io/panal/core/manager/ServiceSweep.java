@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /// Each turn examines a limited number of tasks; the next part follows after a pause, in which the leader
 /// reads heartbeats and requests.
 final class ServiceSweep {
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration PAUSE_BETWEEN_PARTS = Duration.ofMillis(100);
 
     private final Limits limits;
     private Instant due = Instant.EPOCH;
@@ -50,7 +50,7 @@ final class ServiceSweep {
                     .toList()
                     .iterator();
         }
-        for (int looks = 0; isUnderWay() && looks < limits.sweepTasks(); looks++) {
+        for (int count = 0; isUnderWay() && count < limits.sweepTasks(); count++) {
             if (tasks.hasNext()) {
                 agenda.wake(tasks.next());
                 continue;
@@ -58,18 +58,18 @@ final class ServiceSweep {
             Id<Service> next = services.next();
             Collection<Task> ofService = view.tasksOf(next);
             // Only the whole of a job or a global service shows what it lacks.
-            boolean hasParts = view.services()
+            boolean isSplittable = view.services()
                     .find(next)
                     .filter(service -> !(service.spec().mode() instanceof Mode.Replicated))
                     .isEmpty();
-            if (hasParts && ofService.size() > limits.sweepTasks()) {
+            if (isSplittable && ofService.size() > limits.sweepTasks()) {
                 tasks = ofService.iterator();
             } else {
                 agenda.wake(next);
-                looks += ofService.size();
+                count += ofService.size();
             }
         }
-        due = now.plus(isUnderWay() ? PAUSE : limits.sweepInterval());
+        due = now.plus(isUnderWay() ? PAUSE_BETWEEN_PARTS : limits.sweepInterval());
     }
 
     private boolean isUnderWay() {

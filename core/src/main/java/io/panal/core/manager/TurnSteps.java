@@ -71,18 +71,18 @@ final class TurnSteps {
             ReleaseVerdicts verdicts) {}
 
     /// @return see [Dispatcher#overdueAt]
-    static Instant run(Turn turn, LeaderState memory, KeySequence secrets) {
-        memory.dispatcher().reconcile(turn);
-        memory.members().record(turn);
+    static Instant run(Turn turn, LeaderState state, KeySequence secrets) {
+        state.dispatcher().reconcile(turn);
+        state.members().record(turn);
         ClusterControl.endRotation(turn);
-        return decide(turn, memory, secrets);
+        return decide(turn, state, secrets);
     }
 
     /// The steps after the news of the nodes, which a [Projection] makes up.
-    static Instant decide(Turn turn, LeaderState memory, KeySequence secrets) {
-        Agenda agenda = memory.agenda();
-        Dispatcher dispatcher = memory.dispatcher();
-        VolumeSteps volumes = memory.volumes();
+    static Instant decide(Turn turn, LeaderState state, KeySequence secrets) {
+        Agenda agenda = state.agenda();
+        Dispatcher dispatcher = state.dispatcher();
+        VolumeSteps volumes = state.volumes();
         turn.useUnclaimed(dispatcher.unclaimed());
         volumes.reconcile(turn, dispatcher.unclaimed());
         turn.clearSuspect();
@@ -92,28 +92,28 @@ final class TurnSteps {
         Allocator allocator = new Allocator(turn);
         allocator.allocateNetworks();
         NetworkKeys.reconcile(turn, secrets);
-        List<Id<Service>> asked = examineServices(turn, memory);
-        for (Id<Service> service : asked) {
+        List<Id<Service>> examined = examineServices(turn, state);
+        for (Id<Service> service : examined) {
             turn.setSuspect(new Turn.Suspect.OfService(service));
             Plan plan = allocator.allocateService(service);
             turn.apply(plan);
             plan.askAgain().ifPresent(at -> agenda.recheckAt(service, at));
         }
-        memory.verdicts().reconcile(turn, asked);
+        state.verdicts().reconcile(turn, examined);
         volumes.admitPauses(turn);
         volumes.pinRunning(turn, dispatcher.unclaimed());
-        Set<Id<Revision>> retried = PendingTaskRetries.findDue(turn, asked, allocator);
+        Set<Id<Revision>> retried = PendingTaskRetries.findDue(turn, examined, allocator);
         turn.retry(retried);
         allocator.allocateTasks();
         turn.clearSuspect();
         allocator.allocateNodes();
         allocator.deleteRemovedNetworks();
-        deferPlacements(turn, agenda, asked);
+        deferPlacements(turn, agenda, examined);
         // The rest needs none of the scheduler's changes, so the draft's view need not store them.
         View allocated = turn.view();
-        placeTasks(turn, memory);
+        placeTasks(turn, state);
         agenda.placements().run(turn, service -> {
-            turn.runForTasksOf(service, () -> placeTasks(turn, memory));
+            turn.runForTasksOf(service, () -> placeTasks(turn, state));
             if (turn.hasPostponedWork()) {
                 agenda.recheckAt(service, turn.now());
             }
@@ -137,13 +137,13 @@ final class TurnSteps {
     /// Examines the services that are awake; those of deployers only for one slice, unless this turn has changed them.
     ///
     /// @return the examined services
-    private static List<Id<Service>> examineServices(Turn turn, LeaderState memory) {
-        Agenda agenda = memory.agenda();
+    private static List<Id<Service>> examineServices(Turn turn, LeaderState state) {
+        Agenda agenda = state.agenda();
         List<Id<Service>> examined = new ArrayList<>();
         Consumer<Agenda.Scope> examination = look -> {
             if (turn.tryWorkOn(look.service())) {
                 examined.add(look.service());
-                ServiceReconciler.reconcile(look, turn, agenda, memory.rollouts());
+                ServiceReconciler.reconcile(look, turn, agenda, state.rollouts());
             }
         };
         while (!turn.isFull() && !agenda.isIdle()) {
@@ -158,7 +158,7 @@ final class TurnSteps {
             }
         }
         agenda.examinations().run(turn, service -> {
-            if (memory.volumes().awaitsEvacuation(service, turn.view())) {
+            if (state.volumes().awaitsEvacuation(service, turn.view())) {
                 agenda.recheckAt(service, turn.now().plus(EVACUATION_POLL));
             } else {
                 examination.accept(agenda.take(service));
@@ -174,7 +174,7 @@ final class TurnSteps {
     /// Takes the waiting tasks of deployers out of the turn's common placement, and queues their services.
     private static void deferPlacements(Turn turn, Agenda agenda, List<Id<Service>> examined) {
         // A turn that only continues the queue must not refill it, or tasks that wait for long would never let it end.
-        boolean mayHaveNews = !turn.draft().isEmpty()
+        boolean shouldEnqueue = !turn.draft().isEmpty()
                 || !examined.isEmpty()
                 || agenda.placements().isEmpty();
         View view = turn.view();
@@ -184,7 +184,7 @@ final class TurnSteps {
                 .distinct()
                 .forEach(id -> findConfined(id, view).ifPresent(service -> {
                     deferred.add(id);
-                    if (mayHaveNews) {
+                    if (shouldEnqueue) {
                         agenda.placements().add(Stacks.of(service.spec().labels()), id);
                     }
                 }));
@@ -192,12 +192,12 @@ final class TurnSteps {
     }
 
     /// Assigns the turn's waiting tasks to nodes, except those that something holds back.
-    private static void placeTasks(Turn turn, LeaderState memory) {
-        NavigableSet<Id<Task>> held = new TreeSet<>(VolumeHolds.findHeldTasks(turn, memory.agenda()::recheckAt));
+    private static void placeTasks(Turn turn, LeaderState state) {
+        NavigableSet<Id<Task>> held = new TreeSet<>(VolumeHolds.findHeldTasks(turn, state.agenda()::recheckAt));
         held.addAll(Dependencies.hold(turn));
-        held.addAll(HostCheckHolds.findHeldTasks(turn, memory.agenda()::recheckAt));
+        held.addAll(HostCheckHolds.findHeldTasks(turn, state.agenda()::recheckAt));
         List<Task> fenced = FencedSlots.hold(turn, held);
-        Scheduler.reconcile(turn, held, memory.dispatcher().unclaimed());
+        Scheduler.reconcile(turn, held, state.dispatcher().unclaimed());
         turn.clearSuspect();
         FencedSlots.fenceAssigned(fenced, turn);
     }

@@ -28,26 +28,26 @@ import java.util.stream.Stream;
 /// refused, or if other members can be heard again.
 public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect> {
     /// The time between two members' turns in the first round.
-    static final Duration FIRST_TURN = Duration.ofMillis(800);
-    static final Duration LONGEST_TURN = Duration.ofSeconds(3);
+    static final Duration FIRST_SLOT_LENGTH = Duration.ofMillis(800);
+    static final Duration SLOT_LENGTH_MAX = Duration.ofSeconds(3);
     /// After this time without a heartbeat, the leader is suspected. It sends one every 2.5 s.
     static final Duration SILENCE_LIMIT = Duration.ofMillis(3_200);
     /// How many connection attempts to the leader's host may time out before it counts as dead. The first packet
     /// may have been lost.
-    static final int PROBES = 2;
+    static final int PROBE_TIMEOUTS_MAX = 2;
     static final Duration FIRST_PROBE_PAUSE = Duration.ofMillis(100);
     static final Duration LONGEST_PROBE_PAUSE = Duration.ofSeconds(1);
 
     private final Id<Node> self;
-    private RaftStatus seen = new RaftStatus(Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of());
+    private RaftStatus raftStatus = new RaftStatus(Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of());
     private Optional<Suspicion> suspicion = Optional.empty();
     private Optional<ElectionSchedule> vacancy = Optional.empty();
     /// This member does not stand before this time, because another one has asked for its vote.
-    private Instant standsBackUntil = Instant.MIN;
+    private Instant electionDeferredUntil = Instant.MIN;
     /// When another member last asked for a vote or announced its start.
-    private Instant othersHeard = Instant.MIN;
+    private Instant lastPeerContact = Instant.MIN;
     /// Whether a pre-vote waits for this member's opinion of the leader.
-    private boolean isAsked;
+    private boolean hasPendingPreVote;
 
     /// This member's role in the Raft engine.
     public enum Role {
@@ -158,7 +158,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         }
 
         Optional<Instant> resultCheckAt() {
-            return lastElectionAt.map(at -> at.plus(FIRST_TURN));
+            return lastElectionAt.map(at -> at.plus(FIRST_SLOT_LENGTH));
         }
     }
 
@@ -169,8 +169,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     @Override
     public List<Effect> on(Event event, Instant now) {
         List<Effect> effects = new ArrayList<>(handle(event, now));
-        if (isAsked && suspicion.filter(Suspicion::isUndecided).isEmpty()) {
-            isAsked = false;
+        if (hasPendingPreVote && suspicion.filter(Suspicion::isUndecided).isEmpty()) {
+            hasPendingPreVote = false;
             effects.add(new RespondToPreVotes());
         }
         return effects;
@@ -178,7 +178,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
 
     private List<Effect> handle(Event event, Instant now) {
         return switch (event) {
-            case RaftStatus news -> onRaftStatus(news, now);
+            case RaftStatus status -> onRaftStatus(status, now);
             case StreamBegan(Id<Node> node) -> onStreamBegan(node);
             case StreamEnded(Id<Node> node) -> isCurrentLeader(node) ? suspectLeader(node, now) : List.of();
             case LeaderProbed(Id<Node> node, ProbeResult response) -> onLeaderProbed(node, response, now);
@@ -201,37 +201,37 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     }
 
     private boolean isCurrentLeader(Id<Node> node) {
-        return seen.leader().filter(node::equals).isPresent();
+        return raftStatus.leader().filter(node::equals).isPresent();
     }
 
-    private List<Effect> onRaftStatus(RaftStatus news, Instant now) {
-        seen = news;
-        Optional<Id<Node>> gone = vacancy.flatMap(ElectionSchedule::lostLeader);
-        if (news.role() == Role.LEADER || news.leader().isPresent()) {
+    private List<Effect> onRaftStatus(RaftStatus status, Instant now) {
+        raftStatus = status;
+        Optional<Id<Node>> lostLeader = vacancy.flatMap(ElectionSchedule::lostLeader);
+        if (status.role() == Role.LEADER || status.leader().isPresent()) {
             vacancy = Optional.empty();
             // The leader is back, or one of its last messages was late.
-            boolean isBack = gone.isPresent() && gone.equals(news.leader());
-            return isBack ? suspectLeader(gone.get(), now) : checkLeaderHeartbeat(now.minus(news.silence()), now);
+            boolean isBack = lostLeader.isPresent() && lostLeader.equals(status.leader());
+            return isBack ? suspectLeader(lostLeader.get(), now) : checkLeaderHeartbeat(now.minus(status.silence()), now);
         }
         suspicion = Optional.empty();
-        if (!news.members().contains(self)) {
+        if (!status.members().contains(self)) {
             vacancy = Optional.empty();
             return List.of();
         }
         if (vacancy.isEmpty()) {
             vacancy = Optional.of(firstRoundSchedule(Optional.empty(), now));
         }
-        vacancy = vacancy.map(open -> applyElectionResult(open, now));
+        vacancy = vacancy.map(schedule -> applyElectionResult(schedule, now));
         return startElectionIfDue(now);
     }
 
-    /// @param heardAt time of the leader's last message
-    private List<Effect> checkLeaderHeartbeat(Instant heardAt, Instant now) {
+    /// @param lastMessageAt time of the leader's last message
+    private List<Effect> checkLeaderHeartbeat(Instant lastMessageAt, Instant now) {
         suspicion = suspicion.filter(
-                doubt -> isCurrentLeader(doubt.node()) && doubt.since().isAfter(heardAt));
+                doubt -> isCurrentLeader(doubt.node()) && doubt.since().isAfter(lastMessageAt));
         boolean isSilent =
-                seen.role() != Role.LEADER && heardAt.plus(SILENCE_LIMIT).isBefore(now);
-        return isSilent ? suspectLeader(seen.leader().orElseThrow(), now) : List.of();
+                raftStatus.role() != Role.LEADER && lastMessageAt.plus(SILENCE_LIMIT).isBefore(now);
+        return isSilent ? suspectLeader(raftStatus.leader().orElseThrow(), now) : List.of();
     }
 
     private List<Effect> suspectLeader(Id<Node> node, Instant now) {
@@ -242,10 +242,10 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return List.of(new ProbeLeader(node));
     }
 
-    private List<Effect> onPreVoteRequested(Id<Node> asking, Instant now) {
-        isAsked = true;
-        deferElection(asking, now);
-        Optional<Id<Node>> leader = seen.leader().filter(node -> !node.equals(self) && vacancy.isEmpty());
+    private List<Effect> onPreVoteRequested(Id<Node> candidate, Instant now) {
+        hasPendingPreVote = true;
+        deferElection(candidate, now);
+        Optional<Id<Node>> leader = raftStatus.leader().filter(node -> !node.equals(self) && vacancy.isEmpty());
         if (leader.isEmpty() || suspicion.filter(Suspicion::isUndecided).isPresent()) {
             return List.of();
         }
@@ -263,7 +263,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
             return List.of();
         }
         Suspicion doubt = suspicion.get();
-        if (response == ProbeResult.REFUSES || (response == ProbeResult.SILENT && doubt.timeouts() + 1 >= PROBES)) {
+        if (response == ProbeResult.REFUSES || (response == ProbeResult.SILENT && doubt.timeouts() + 1 >= PROBE_TIMEOUTS_MAX)) {
             suspicion = Optional.empty();
             vacancy = Optional.of(firstRoundSchedule(Optional.of(node), now));
             return List.of(new ForgetLeader(node), new QueryRaftStatus());
@@ -273,40 +273,40 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return List.of();
     }
 
-    private ElectionSchedule firstRoundSchedule(Optional<Id<Node>> gone, Instant now) {
-        return scheduleSlotAt(later(now.plus(slotOffset(0, gone)), standsBackUntil), gone, 0, Optional.empty());
+    private ElectionSchedule firstRoundSchedule(Optional<Id<Node>> lostLeader, Instant now) {
+        return scheduleSlotAt(later(now.plus(slotOffset(0, lostLeader)), electionDeferredUntil), lostLeader, 0, Optional.empty());
     }
 
-    private static ElectionSchedule scheduleSlotAt(Instant turn, Optional<Id<Node>> gone, int round, Optional<Instant> stood) {
-        return new ElectionSchedule(gone, round, turn, turn.plus(slotLength(round + 1)), stood);
+    private static ElectionSchedule scheduleSlotAt(Instant slotAt, Optional<Id<Node>> lostLeader, int round, Optional<Instant> lastElectionAt) {
+        return new ElectionSchedule(lostLeader, round, slotAt, slotAt.plus(slotLength(round + 1)), lastElectionAt);
     }
 
     /// If this member has stood and is already a follower again, votes arrive within a turn, so rounds can be
     /// short again.
-    private ElectionSchedule applyElectionResult(ElectionSchedule open, Instant now) {
-        if (open.resultCheckAt().filter(at -> !at.isAfter(now)).isEmpty()) {
-            return open;
+    private ElectionSchedule applyElectionResult(ElectionSchedule schedule, Instant now) {
+        if (schedule.resultCheckAt().filter(at -> !at.isAfter(now)).isEmpty()) {
+            return schedule;
         }
-        Instant stood = open.lastElectionAt().orElseThrow();
-        boolean isInTime = seen.role() == Role.FOLLOWER && now.isBefore(stood.plus(FIRST_TURN.multipliedBy(2)));
+        Instant lastElectionAt = schedule.lastElectionAt().orElseThrow();
+        boolean isInTime = raftStatus.role() == Role.FOLLOWER && now.isBefore(lastElectionAt.plus(FIRST_SLOT_LENGTH.multipliedBy(2)));
         return isInTime
-                ? scheduleSlotAt(later(stood.plus(delayUntilNextSlot(0, open.lostLeader())), standsBackUntil), open.lostLeader(), 0, Optional.empty())
-                : new ElectionSchedule(open.lostLeader(), open.round(), open.slotAt(), open.latestSlotAt(), Optional.empty());
+                ? scheduleSlotAt(later(lastElectionAt.plus(delayUntilNextSlot(0, schedule.lostLeader())), electionDeferredUntil), schedule.lostLeader(), 0, Optional.empty())
+                : new ElectionSchedule(schedule.lostLeader(), schedule.round(), schedule.slotAt(), schedule.latestSlotAt(), Optional.empty());
     }
 
     /// Another member may ask for a vote before this one knows that there is no leader.
-    private void deferElection(Id<Node> by, Instant now) {
+    private void deferElection(Id<Node> candidate, Instant now) {
         int round = vacancy.map(ElectionSchedule::round).orElse(0);
         // On a slow connection, requests arrive in every round. After a partition, the first one arrives after a
         // long silence.
-        boolean isNews = round > 0 && othersHeard.isBefore(now.minus(delayUntilNextSlot(round, Optional.empty())));
-        if (isNews) {
+        boolean isContactRestored = round > 0 && lastPeerContact.isBefore(now.minus(delayUntilNextSlot(round, Optional.empty())));
+        if (isContactRestored) {
             resetElectionBackoff(now);
         }
-        othersHeard = now;
+        lastPeerContact = now;
         // All members receive this request at about the same time, so their turns keep their order.
-        standsBackUntil = now.plus(slotLength(isNews ? 1 : round + 1)).plus(slotOffset(0, Optional.of(by)));
-        vacancy = vacancy.map(open -> open.withSlotPostponed(standsBackUntil));
+        electionDeferredUntil = now.plus(slotLength(isContactRestored ? 1 : round + 1)).plus(slotOffset(0, Optional.of(candidate)));
+        vacancy = vacancy.map(schedule -> schedule.withSlotPostponed(electionDeferredUntil));
     }
 
     private static Instant later(Instant one, Instant other) {
@@ -315,7 +315,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
 
     /// A member that was unreachable can vote now, so a new election may succeed.
     private List<Effect> resetElectionBackoff(Instant now) {
-        othersHeard = now;
+        lastPeerContact = now;
         vacancy = vacancy.map(open -> {
             ElectionSchedule first = firstRoundSchedule(open.lostLeader(), now);
             return first.slotAt().isBefore(open.slotAt()) ? first : open;
@@ -340,34 +340,34 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     }
 
     private List<Effect> startElectionIfDue(Instant now) {
-        ElectionSchedule open = vacancy.orElseThrow();
-        if (open.slotAt().isAfter(now)) {
+        ElectionSchedule schedule = vacancy.orElseThrow();
+        if (schedule.slotAt().isAfter(now)) {
             return List.of();
         }
-        int next = open.round() + 1;
+        int next = schedule.round() + 1;
         // A candidate is still waiting for votes.
-        boolean isStanding = seen.role() == Role.FOLLOWER;
+        boolean startsElection = raftStatus.role() == Role.FOLLOWER;
         vacancy = Optional.of(scheduleSlotAt(
-                now.plus(delayUntilNextSlot(next, open.lostLeader())), open.lostLeader(), next, isStanding ? Optional.of(now) : open.lastElectionAt()));
-        return isStanding ? List.of(new StartElection()) : List.of();
+                now.plus(delayUntilNextSlot(next, schedule.lostLeader())), schedule.lostLeader(), next, startsElection ? Optional.of(now) : schedule.lastElectionAt()));
+        return startsElection ? List.of(new StartElection()) : List.of();
     }
 
     /// The time from this member's turn to its next one, with a turn for each member.
-    private Duration delayUntilNextSlot(int round, Optional<Id<Node>> gone) {
-        return slotLength(round).multipliedBy(seen.members().size()).plus(slotOffset(round, gone));
+    private Duration delayUntilNextSlot(int round, Optional<Id<Node>> lostLeader) {
+        return slotLength(round).multipliedBy(raftStatus.members().size()).plus(slotOffset(round, lostLeader));
     }
 
     /// The time for the turns of the members before this one.
-    private Duration slotOffset(int round, Optional<Id<Node>> gone) {
-        long before = seen.members().stream()
+    private Duration slotOffset(int round, Optional<Id<Node>> lostLeader) {
+        long before = raftStatus.members().stream()
                 .takeWhile(node -> !node.equals(self))
-                .filter(node -> !gone.equals(Optional.of(node)))
+                .filter(node -> !lostLeader.equals(Optional.of(node)))
                 .count();
         return slotLength(round).multipliedBy(before);
     }
 
     private static Duration slotLength(int round) {
-        Duration turn = FIRST_TURN.multipliedBy(1L << Math.min(round, 10));
-        return turn.compareTo(LONGEST_TURN) < 0 ? turn : LONGEST_TURN;
+        Duration turn = FIRST_SLOT_LENGTH.multipliedBy(1L << Math.min(round, 10));
+        return turn.compareTo(SLOT_LENGTH_MAX) < 0 ? turn : SLOT_LENGTH_MAX;
     }
 }

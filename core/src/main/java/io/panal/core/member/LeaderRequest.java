@@ -23,10 +23,10 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     private final Optional<Command> command;
 
     private final Instant deadline;
-    private boolean isRepeated;
+    private boolean isRetry;
     /// An answer that waits until this manager's view contains the change.
-    private Optional<Response> kept = Optional.empty();
-    private long desired;
+    private Optional<Response> pendingResponse = Optional.empty();
+    private long awaitedVersion;
 
     public sealed interface Event {}
 
@@ -113,50 +113,50 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
             case Halted(String reason, boolean isAlone) ->
                 new End(isAlone && command.isEmpty() ? successResponse(0) : new Response.Unavailable(reason));
             case ViewWaitEnded(View view) -> onViewWaitEnded(view);
-            case LeaderWaitEnded _ -> deadline.isAfter(now) ? new SendToLeader(kept.isPresent() ? Optional.empty() : command) : onDeadlineExceeded();
+            case LeaderWaitEnded _ -> deadline.isAfter(now) ? new SendToLeader(pendingResponse.isPresent() ? Optional.empty() : command) : onDeadlineExceeded();
         };
     }
 
     private Effect onResponse(Response response) {
-        if (isRepeated) {
-            kept = Optional.of(response);
+        if (isRetry) {
+            pendingResponse = Optional.of(response);
             return new SendToLeader(Optional.empty());
         }
         if (response instanceof Response.Done done) {
-            kept = Optional.of(response);
+            pendingResponse = Optional.of(response);
             return awaitView(done.version());
         }
         return new End(response);
     }
 
     private Effect awaitView(long version) {
-        desired = version;
+        awaitedVersion = version;
         return new AwaitView(version, deadline);
     }
 
     private Effect onViewWaitEnded(View view) {
-        if (kept.isEmpty() && view.version() < desired) {
+        if (pendingResponse.isEmpty() && view.version() < awaitedVersion) {
             return onDeadlineExceeded();
         }
-        Response response = kept.orElseGet(() -> successResponse(view.version()));
-        if (!isRepeated || command.isEmpty()) {
+        Response response = pendingResponse.orElseGet(() -> successResponse(view.version()));
+        if (!isRetry || command.isEmpty()) {
             return new End(response);
         }
         Response settled = CommandRetries.resolveOutcome(command.get(), response, view);
-        return new End(view.version() < desired ? doneOrUnknown(settled) : settled);
+        return new End(view.version() < awaitedVersion ? doneOrUnknown(settled) : settled);
     }
 
     /// Without the newest state, the refusal of a repeated command says nothing about its first attempt.
     private static Response doneOrUnknown(Response response) {
-        return response instanceof Response.Done ? response : CommandRetries.UNKNOWN;
+        return response instanceof Response.Done ? response : CommandRetries.OUTCOME_UNKNOWN;
     }
 
     private Effect onLeaderLost(Instant now) {
-        if (command.isPresent() && kept.isEmpty()) {
+        if (command.isPresent() && pendingResponse.isEmpty()) {
             if (!CommandRetries.isIdempotent(command.get())) {
                 return new End(Responses.NO_LEADER);
             }
-            isRepeated = true;
+            isRetry = true;
         }
         return awaitLeader(true, now);
     }
@@ -170,7 +170,7 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     }
 
     private Effect onDeadlineExceeded() {
-        return new End(kept.map(LeaderRequest::doneOrUnknown).orElse(Responses.NO_LEADER));
+        return new End(pendingResponse.map(LeaderRequest::doneOrUnknown).orElse(Responses.NO_LEADER));
     }
 
     private static Response successResponse(long version) {

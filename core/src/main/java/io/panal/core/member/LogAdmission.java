@@ -21,16 +21,16 @@ import java.util.TreeSet;
 public final class LogAdmission {
     /// How long a leader that has removed itself may still call, to receive the last answers.
     private static final Duration LEAVE_GRACE = Duration.ofSeconds(2);
-    private static final Duration QUESTION_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration MEMBER_QUERY_INTERVAL = Duration.ofSeconds(1);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(6);
-    private static final int STRANGERS_MAX = 100;
+    private static final int UNKNOWN_CALLERS_MAX = 100;
 
-    private final Set<Id<Node>> introduced;
-    private final Map<Id<Node>, Instant> leaving = new TreeMap<>();
-    private final Map<Id<Node>, Instant> strangers = new TreeMap<>();
-    private Optional<PeerMembers> heard = Optional.empty();
-    private Instant heardAt = Instant.MIN;
-    private Instant askedAt = Instant.MIN;
+    private final Set<Id<Node>> membersAtJoin;
+    private final Map<Id<Node>, Instant> departingLeaders = new TreeMap<>();
+    private final Map<Id<Node>, Instant> unknownCallers = new TreeMap<>();
+    private Optional<PeerMembers> newestPeerList = Optional.empty();
+    private Instant lastResponseAt = Instant.MIN;
+    private Instant lastQueryAt = Instant.MIN;
     private boolean hasJoined;
 
     /// What this member's own log says.
@@ -63,67 +63,67 @@ public final class LogAdmission {
         private static final Verdict NO = new Verdict(false, false);
     }
 
-    /// @param introduced the members when this one joined; empty if unknown
-    public LogAdmission(Set<Id<Node>> introduced) {
-        this.introduced = new TreeSet<>(introduced);
+    /// @param membersAtJoin the members when this one joined; empty if unknown
+    public LogAdmission(Set<Id<Node>> membersAtJoin) {
+        this.membersAtJoin = new TreeSet<>(membersAtJoin);
     }
 
     /// Learns the present members from the leader. A joining member may have restarted with an old list in its
     /// log, or others may have joined before it.
     public void setMembersAtJoin(Set<Id<Node>> members) {
-        introduced.clear();
-        introduced.addAll(members);
+        membersAtJoin.clear();
+        membersAtJoin.addAll(members);
         hasJoined = false;
     }
 
     /// @param wasMember whether the caller was ever a member, as far as this one knows
-    public Verdict checkCaller(Id<Node> node, LocalMembers known, boolean wasMember, Instant now) {
-        hasJoined |= known.includesSelf();
-        if (known.nodes().isEmpty() && introduced.isEmpty()) {
+    public Verdict checkCaller(Id<Node> node, LocalMembers localMembers, boolean wasMember, Instant now) {
+        hasJoined |= localMembers.includesSelf();
+        if (localMembers.nodes().isEmpty() && membersAtJoin.isEmpty()) {
             // The first leader to call tells a joining member who the others are.
             return Verdict.YES;
         }
-        if (!hasJoined && !introduced.isEmpty()) {
+        if (!hasJoined && !membersAtJoin.isEmpty()) {
             // This member is still receiving the log, which may contain an old list of members.
-            return introduced.contains(node) ? Verdict.YES : Verdict.NO;
+            return membersAtJoin.contains(node) ? Verdict.YES : Verdict.NO;
         }
-        if (known.nodes().contains(node)) {
-            leaving.remove(node);
-            strangers.remove(node);
+        if (localMembers.nodes().contains(node)) {
+            departingLeaders.remove(node);
+            unknownCallers.remove(node);
             return Verdict.YES;
         }
-        if (known.leader().filter(node::equals).isPresent()) {
-            Instant since = leaving.computeIfAbsent(node, _ -> now);
+        if (localMembers.leader().filter(node::equals).isPresent()) {
+            Instant since = departingLeaders.computeIfAbsent(node, _ -> now);
             return since.plus(LEAVE_GRACE).isAfter(now) ? Verdict.YES : Verdict.NO;
         }
-        boolean isVouchedFor = heard.filter(said -> said.index() > known.index())
-                .filter(said -> said.nodes().contains(node))
+        boolean isVouchedFor = newestPeerList.filter(peerList -> peerList.index() > localMembers.index())
+                .filter(peerList -> peerList.nodes().contains(node))
                 .isPresent();
-        return isVouchedFor ? Verdict.YES : checkUnknownCaller(node, known, wasMember, now);
+        return isVouchedFor ? Verdict.YES : checkUnknownCaller(node, localMembers, wasMember, now);
     }
 
     private Verdict checkUnknownCaller(Id<Node> node, LocalMembers known, boolean wasMember, Instant now) {
         // A member with a leader has an up-to-date log. With two voters, neither can be replaced without the
         // other's vote.
         boolean isCurrent = known.leader().filter(known.nodes()::contains).isPresent() || known.voters() <= 2;
-        if (isCurrent || strangers.size() >= STRANGERS_MAX) {
-            strangers.clear();
+        if (isCurrent || unknownCallers.size() >= UNKNOWN_CALLERS_MAX) {
+            unknownCallers.clear();
             return Verdict.NO;
         }
-        Instant since = strangers.computeIfAbsent(node, _ -> now);
-        boolean isAsking = !askedAt.plus(QUESTION_INTERVAL).isAfter(now);
-        askedAt = isAsking ? now : askedAt;
+        Instant since = unknownCallers.computeIfAbsent(node, _ -> now);
+        boolean isAsking = !lastQueryAt.plus(MEMBER_QUERY_INTERVAL).isAfter(now);
+        lastQueryAt = isAsking ? now : lastQueryAt;
         boolean isAdmitted = !wasMember
-                && heardAt.isBefore(since)
+                && lastResponseAt.isBefore(since)
                 && !since.plus(RESPONSE_TIMEOUT).isAfter(now);
         return new Verdict(isAdmitted, isAsking);
     }
 
     /// Processes a known member's answer.
-    public void onPeerMembers(PeerMembers said, Instant now) {
-        heardAt = now;
-        if (heard.filter(previous -> previous.index() >= said.index()).isEmpty()) {
-            heard = Optional.of(said);
+    public void onPeerMembers(PeerMembers peerList, Instant now) {
+        lastResponseAt = now;
+        if (newestPeerList.filter(previous -> previous.index() >= peerList.index()).isEmpty()) {
+            newestPeerList = Optional.of(peerList);
         }
     }
 }

@@ -42,17 +42,17 @@ public sealed interface MembershipAction {
         /// Store the keys without the unlock key, because a worker starts without one.
         UNLOCK_KEYS("unlock its keys", 0);
 
-        private final String aim;
+        private final String description;
         private final int pauseSeconds;
 
-        Step(String aim, int pauseSeconds) {
-            this.aim = aim;
+        Step(String description, int pauseSeconds) {
+            this.description = description;
             this.pauseSeconds = pauseSeconds;
         }
 
         /// Continues "this node cannot".
         public String description() {
-            return aim;
+            return description;
         }
 
         /// How long the step rests. Those whose effect others decide also rest after a success.

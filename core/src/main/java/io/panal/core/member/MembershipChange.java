@@ -17,15 +17,15 @@ import java.util.stream.Stream;
 /// log yet. Each effect is answered by one event.
 public final class MembershipChange implements Actor<MembershipChange.Event, MembershipChange.Effect> {
     /// Short, because other changes wait meanwhile, and the leader tries again.
-    private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final Optional<MemberId> joiner;
     private final Id<Node> node;
     private Instant deadline = Instant.MAX;
     /// The node's memberships at the first look, which must end. The node may have joined again since then.
-    private Optional<List<MemberId>> previous = Optional.empty();
+    private Optional<List<MemberId>> previousMemberships = Optional.empty();
 
     public sealed interface Event {}
 
@@ -87,7 +87,7 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
     /// The first event, a [MembersListed], starts the time limit.
     @Override
     public List<Effect> on(Event event, Instant now) {
-        deadline = deadline.equals(Instant.MAX) ? now.plus(LIMIT) : deadline;
+        deadline = deadline.equals(Instant.MAX) ? now.plus(TIMEOUT) : deadline;
         return List.of(
                 switch (event) {
                     case MembersListed(List<MemberId> members) -> onMembersListed(members);
@@ -95,25 +95,25 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
                     case PauseEnded _ ->
                         now.isBefore(deadline) ? new ListMembers() : new End(new Failed("the change took too long"));
                     case NotLeader _, KeyMissing _ -> new End(event);
-                    case Failed _ -> now.isBefore(deadline) ? new Pause(PAUSE) : new End(event);
+                    case Failed _ -> now.isBefore(deadline) ? new Pause(RETRY_DELAY) : new End(event);
                 });
     }
 
     private Effect onMembersListed(List<MemberId> members) {
         List<MemberId> ofNode =
                 members.stream().filter(member -> member.node().equals(node)).toList();
-        List<MemberId> going = previous.orElse(ofNode);
-        previous = Optional.of(going);
-        if (joiner.map(ofNode::contains).orElse(Collections.disjoint(ofNode, going))) {
+        List<MemberId> obsolete = previousMemberships.orElse(ofNode);
+        previousMemberships = Optional.of(obsolete);
+        if (joiner.map(ofNode::contains).orElse(Collections.disjoint(ofNode, obsolete))) {
             return new End(new Done());
         }
-        if (!going.containsAll(ofNode)) {
+        if (!obsolete.containsAll(ofNode)) {
             return new End(new Failed("the node has joined again since"));
         }
         // Removes an earlier membership first, because the log can undo only one change at a time.
         List<MemberId> desired = ofNode.isEmpty()
                 ? Stream.concat(members.stream(), joiner.stream()).toList()
-                : members.stream().filter(member -> !going.contains(member)).toList();
+                : members.stream().filter(member -> !obsolete.contains(member)).toList();
         // A log without members could never have a leader again.
         return desired.isEmpty() ? new End(new Failed("it is the log's last member")) : new Replace(members, desired);
     }

@@ -30,24 +30,24 @@ public final class NodeReconciler {
         disk = facts.disk();
         keys = facts.keys();
         long generation = disk.log().map(Membership.LogId::generation).orElse(0L);
-        orders = facts.orders().filter(given -> given.generation() >= generation);
+        orders = facts.orders().filter(received -> received.generation() >= generation);
     }
 
     /// @param facts empty outside a swarm, and while the node's files are locked or unreadable
-    /// @param resting steps that must not run now, see [StepBackoff]; they hold up only what depends on them
+    /// @param pausedSteps steps that must not run now, see [StepBackoff]; they hold up only what depends on them
     /// @param now the host's clock, which may be wrong
-    public static MembershipAction next(Intent intent, Optional<NodeFacts> facts, Set<Step> resting, Instant now) {
-        Stream<NodeReconciler> inside = facts.map(NodeReconciler::new).stream();
+    public static MembershipAction next(Intent intent, Optional<NodeFacts> facts, Set<Step> pausedSteps, Instant now) {
+        Stream<NodeReconciler> reconciler = facts.map(NodeReconciler::new).stream();
         Stream<MembershipAction> needs = switch (intent) {
             case INIT, JOIN, RESTORE -> Stream.of(Step.ENTER);
             case LEAVE -> Stream.of(Step.LEAVE);
-            case STAY_OUT -> inside.map(_ -> Step.STAY_OUT);
-            case FORCE_NEW -> inside.map(node -> node.openLogBefore(Step.REMOVE_OTHERS));
-            case LEAD_ALONE -> inside.map(node -> node.openLogBefore(Step.TAKE_OVER));
-            case NONE -> inside.flatMap(node -> node.requiredActions(now));
+            case STAY_OUT -> reconciler.map(_ -> Step.STAY_OUT);
+            case FORCE_NEW -> reconciler.map(node -> node.openLogBefore(Step.REMOVE_OTHERS));
+            case LEAD_ALONE -> reconciler.map(node -> node.openLogBefore(Step.TAKE_OVER));
+            case NONE -> reconciler.flatMap(node -> node.requiredActions(now));
         };
         return needs.filter(need -> need != Wait.NOTHING)
-                .map(need -> need instanceof Step step && resting.contains(step) ? new MembershipAction.Retry(step) : need)
+                .map(need -> need instanceof Step step && pausedSteps.contains(step) ? new MembershipAction.Retry(step) : need)
                 .min(Comparator.comparingInt(NodeReconciler::rank))
                 .orElse(Wait.NOTHING);
     }
@@ -186,7 +186,7 @@ public final class NodeReconciler {
     }
 
     private boolean shouldBeVoter() {
-        return orders.filter(given -> given.phase().shouldBeVoter()).isPresent();
+        return orders.filter(current -> current.phase().shouldBeVoter()).isPresent();
     }
 
     private boolean isInPhase(Phase... phases) {

@@ -23,13 +23,13 @@ public final class SessionAdmission {
 
     private record Holder(String host, String session, Instant lastHeartbeatAt) {}
 
-    private static final int CHALLENGERS_MAX = 100;
+    private static final int WAITING_HOSTS_MAX = 100;
 
     private final Id<Node> self;
     private final Map<Id<Node>, Holder> holders = new TreeMap<>();
 
     /// When each waiting host of a node first asked.
-    private final Map<Id<Node>, Map<String, Instant>> waiting = new TreeMap<>();
+    private final Map<Id<Node>, Map<String, Instant>> waitingHosts = new TreeMap<>();
 
     /// @param self the leader's node
     public SessionAdmission(Id<Node> self) {
@@ -43,11 +43,11 @@ public final class SessionAdmission {
         Holder holder = holders.get(node.id());
         if (holder == null ? !mayRunElsewhere(node, host, hello) : !areDifferentHosts(holder.host(), host)) {
             holders.put(node.id(), new Holder(host, session, now));
-            waiting.remove(node.id());
+            waitingHosts.remove(node.id());
             return Optional.empty();
         }
-        Map<String, Instant> others = waiting.computeIfAbsent(node.id(), _ -> new TreeMap<>());
-        if (others.size() > CHALLENGERS_MAX) {
+        Map<String, Instant> others = waitingHosts.computeIfAbsent(node.id(), _ -> new TreeMap<>());
+        if (others.size() > WAITING_HOSTS_MAX) {
             others.clear();
         }
         Instant since = others.computeIfAbsent(host, _ -> now);
@@ -57,16 +57,16 @@ public final class SessionAdmission {
 
     /// While the first host's daemon restarts, or looks for a new leader, its containers run without a session.
     private boolean mayRunElsewhere(Node node, String host, Upward.Hello hello) {
-        String known = node.membership().report().map(Membership.Report::host).orElse("");
-        List<String> had = node.description().stream()
-                .flatMap(said -> said.hostAddresses().stream())
+        String previousHost = node.membership().report().map(Membership.Report::host).orElse("");
+        List<String> previousAddresses = node.description().stream()
+                .flatMap(description -> description.hostAddresses().stream())
                 .filter(address -> !address.startsWith("127.") && !address.equals("::1"))
                 .toList();
         return !node.id().equals(self)
                 && !node.isDown()
-                && areDifferentHosts(known, host)
-                && !had.isEmpty()
-                && Collections.disjoint(had, hello.description().hostAddresses());
+                && areDifferentHosts(previousHost, host)
+                && !previousAddresses.isEmpty()
+                && Collections.disjoint(previousAddresses, hello.description().hostAddresses());
     }
 
     /// A node that has never connected has no host.

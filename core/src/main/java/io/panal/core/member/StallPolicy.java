@@ -20,7 +20,7 @@ public final class StallPolicy {
     private long healthyChecks;
     private long toleratedChecks = STUCK_CHECKS;
     private long nextAttempt = STUCK_CHECKS;
-    private boolean hasAttempted;
+    private boolean hasAttemptedTransfer;
     private Step previous = Step.NONE;
 
     /// Says what the manager does after a check.
@@ -46,7 +46,7 @@ public final class StallPolicy {
             previous = Step.NONE;
         } else if (previous == Step.FAIL_REQUESTS) {
             previous = Step.TRANSFER_LEADERSHIP;
-            hasAttempted = true;
+            hasAttemptedTransfer = true;
             nextAttempt = stalledChecks + RETRY_CHECKS;
         } else {
             previous = Step.FAIL_REQUESTS;
@@ -56,12 +56,12 @@ public final class StallPolicy {
 
     /// Doubles the tolerance after a transfer. Otherwise a turn that is slow on every manager would never commit.
     private void onProgress() {
-        if (hasAttempted) {
+        if (hasAttemptedTransfer) {
             toleratedChecks *= 2;
         } else if (healthyChecks >= RECOVERY_CHECKS) {
             toleratedChecks = STUCK_CHECKS;
         }
-        hasAttempted = false;
+        hasAttemptedTransfer = false;
         stalledChecks = 0;
         nextAttempt = toleratedChecks;
     }

@@ -17,7 +17,7 @@ public final class StepBackoff {
 
     private record Failure(String reason, Instant since) {}
 
-    private final Map<Step, Instant> pauses = new EnumMap<>(Step.class);
+    private final Map<Step, Instant> pausedUntil = new EnumMap<>(Step.class);
     private final Map<Step, Failure> failures = new EnumMap<>(Step.class);
     private Optional<Membership.Orders> orders = Optional.empty();
 
@@ -27,23 +27,23 @@ public final class StepBackoff {
             orders = latest;
             clear();
         }
-        pauses.values().removeIf(until -> !until.isAfter(now));
-        return new TreeSet<>(pauses.keySet());
+        pausedUntil.values().removeIf(until -> !until.isAfter(now));
+        return new TreeSet<>(pausedUntil.keySet());
     }
 
     public void clear() {
-        pauses.clear();
+        pausedUntil.clear();
         failures.clear();
     }
 
     public void recordSuccess(Step step, Instant now) {
-        pauses.put(step, now.plus(step.retryDelay(false)));
+        pausedUntil.put(step, now.plus(step.retryDelay(false)));
         failures.remove(step);
     }
 
     /// @return whether the reason is new
     public boolean recordFailure(Step step, String reason, Instant now) {
-        pauses.put(step, now.plus(step.retryDelay(true)));
+        pausedUntil.put(step, now.plus(step.retryDelay(true)));
         Failure previous = failures.get(step);
         failures.put(step, new Failure(reason, previous == null ? now : previous.since()));
         return previous == null || !previous.reason().equals(reason);

@@ -40,10 +40,10 @@ public record Cluster(
             Id<Cluster> id,
             Meta meta,
             ClusterSpec spec,
-            RootCa authority,
+            RootCa rootCa,
             Addressing addressing,
             Optional<String> unlockKey) {
-        this(id, meta, spec, authority, addressing, unlockKey, SwarmBackupState.NONE, List.of());
+        this(id, meta, spec, rootCa, addressing, unlockKey, SwarmBackupState.NONE, List.of());
     }
 
     /// What the log and snapshots get in place of `spec`.

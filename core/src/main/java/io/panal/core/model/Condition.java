@@ -16,7 +16,7 @@ import java.util.Optional;
 /// @param cure advice; a command in it stands between backticks
 public record Condition(Kind kind, String subject, Severity severity, Instant since, String cause, String cure) {
     /// So many of one node are stored, the most severe ones first.
-    public static final int OF_NODE_MAX = 20;
+    public static final int PER_NODE_MAX = 20;
 
     /// The subject of a disk or of processors for which the whole host waits, and so its daemon too.
     public static final String STALL = "stall";
@@ -221,16 +221,16 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
     }
 
     /// Without subject and time, as are the next two.
-    public static Condition critical(Kind kind, String cause, String cure) {
-        return new Condition(kind, "", Severity.CRITICAL, Instant.EPOCH, cause, cure);
+    public static Condition critical(Kind kind, String cause, String remedy) {
+        return new Condition(kind, "", Severity.CRITICAL, Instant.EPOCH, cause, remedy);
     }
 
-    public static Condition warning(Kind kind, String cause, String cure) {
-        return new Condition(kind, "", Severity.WARNING, Instant.EPOCH, cause, cure);
+    public static Condition warning(Kind kind, String cause, String remedy) {
+        return new Condition(kind, "", Severity.WARNING, Instant.EPOCH, cause, remedy);
     }
 
-    public static Condition note(Kind kind, String cause, String cure) {
-        return new Condition(kind, "", Severity.NOTE, Instant.EPOCH, cause, cure);
+    public static Condition note(Kind kind, String cause, String remedy) {
+        return new Condition(kind, "", Severity.NOTE, Instant.EPOCH, cause, remedy);
     }
 
     public Condition withSubject(String next) {

@@ -12,11 +12,11 @@ import java.util.regex.Pattern;
 /// @param bits prefix length, 0 to 128
 public record Ipv6Subnet(long high, long low, int bits) {
     /// The longest allowed prefix. An address in an overlay ends with the four bytes of its owner's IPv4 address.
-    public static final int SMALLEST_BITS = 96;
+    public static final int PREFIX_LENGTH_MAX = 96;
 
     private static final int GROUPS = 8;
     private static final Pattern GROUP = Pattern.compile("[0-9a-fA-F]{1,4}");
-    private static final long IPV4 = 0xFFFFFFFFL;
+    private static final long IPV4_MASK = 0xFFFFFFFFL;
 
     /// @return empty if the text is not a subnet; an address without prefix length is a subnet with one address
     public static Optional<Ipv6Subnet> parse(String text) {
@@ -99,8 +99,8 @@ public record Ipv6Subnet(long high, long low, int bits) {
     /// The IPv4 address of the owner of an address in this subnet.
     public Optional<Long> ipv4Of(String address) {
         return parse(address.replaceFirst("/.*", ""))
-                .filter(subnet -> subnet.high == high && (subnet.low & ~IPV4) == low)
-                .map(subnet -> subnet.low & IPV4);
+                .filter(subnet -> subnet.high == high && (subnet.low & ~IPV4_MASK) == low)
+                .map(subnet -> subnet.low & IPV4_MASK);
     }
 
     private String networkAddress() {

@@ -174,16 +174,16 @@ public interface Label {
             .openedAs(Access.VOLUME_LABEL);
     /// With `auto`, the standby [takes over](standby.md#failover) by itself when the volume's node is lost. The
     /// services that mount the volume are then fenced.
-    Setting<FailoverMode> VOLUME_TAKEOVER = label("volume.takeover", oneOf(FailoverMode.values()), VOLUME)
+    Setting<FailoverMode> VOLUME_FAILOVER = label("volume.takeover", oneOf(FailoverMode.values()), VOLUME)
             .orElse("manual")
             .visible()
             .needs(VOLUME_STANDBY)
             .openedAs(Access.TAKEOVER_LABEL);
     /// The standby takes over by itself only if it lacks the writes of at most this period. The default is five
     /// intervals, and at least five minutes.
-    Setting<Duration> VOLUME_TAKEOVER_LOSS = label("volume.takeover.loss", delay(1, "5m"), VOLUME)
+    Setting<Duration> VOLUME_FAILOVER_LOSS = label("volume.takeover.loss", delay(1, "5m"), VOLUME)
             .visible()
-            .needs(VOLUME_TAKEOVER)
+            .needs(VOLUME_FAILOVER)
             .openedAs(Access.TAKEOVER_LABEL);
     /// A shell command that runs in the container before the last round of a move or of a backup by pause. For
     /// PostgreSQL, `psql -U postgres -c checkpoint` shortens the stop.
@@ -259,7 +259,7 @@ public interface Label {
     Setting<Boolean> TRUST_DEPLOYERS =
             label("trust-deployers", BOOLEAN, SERVICE).orElse("false");
     /// What of `io.panal.host` services may use. `panal swarm update --allow` writes it.
-    Setting<List<String>> ALLOW = label("allow", oneOf(TaskExtensions.SUBJECTS).list(), SWARM)
+    Setting<List<String>> ALLOW = label("allow", oneOf(TaskExtensions.HOST_PRIVILEGES).list(), SWARM)
             .orElse("")
             .visible();
     /// How long nodes keep [the logs of removed tasks](services.md#logs-of-removed-tasks); 0 keeps none.

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 /// What is wrong with all maps of labels of an object. Admission, problems and compose files ask here, so they agree.
 public final class LabelErrors {
     /// These concern one service's tasks. All other labels of a mount concern the volume itself.
-    private static final List<String> OF_MOUNT = List.of(Label.VOLUME_PIN.key(), Label.VOLUME_WRITERS.key());
+    private static final List<String> PER_MOUNT_KEYS = List.of(Label.VOLUME_PIN.key(), Label.VOLUME_WRITERS.key());
 
-    private static final String NOT_PINNED =
+    private static final String NOT_PINNED_MESSAGE =
             "only a pinned volume %s, and this service does not pin it: use a named local"
                     + " volume without driver_opts or pin=false, and one replica or {{.Task.Slot}} in the name";
 
@@ -53,22 +53,22 @@ public final class LabelErrors {
             String part = "volume " + (mount.source().isEmpty() ? "at " + mount.target() : mount.source());
             of(mount.volumeLabels(), LabelPlace.VOLUME).forEach(error -> errors.add(error.withPart(part)));
             Settings settings = Settings.of(mount.volumeLabels(), LabelPlace.VOLUME);
-            Setting<?> promise =
+            Setting<?> backupLabel =
                     settings.find(Label.BACKUP_SCHEDULE).isPresent() ? Label.BACKUP_SCHEDULE : Label.BACKUP_VERIFY;
-            if (settings.find(promise).isPresent() && !isPinned(mount, spec)) {
-                errors.add(new LabelError(part, promise.key(), NOT_PINNED.formatted("is backed up")));
+            if (settings.find(backupLabel).isPresent() && !isPinned(mount, spec)) {
+                errors.add(new LabelError(part, backupLabel.key(), NOT_PINNED_MESSAGE.formatted("is backed up")));
             }
             if (settings.find(Label.VOLUME_STANDBY).isPresent() && !mount.readOnly() && !isPinned(mount, spec)) {
-                errors.add(new LabelError(part, Label.VOLUME_STANDBY.key(), NOT_PINNED.formatted("has a standby")));
+                errors.add(new LabelError(part, Label.VOLUME_STANDBY.key(), NOT_PINNED_MESSAGE.formatted("has a standby")));
             }
         }
         return errors;
     }
 
     /// A copy of a service's label, as a YAML anchor makes it, has its effect and is no error.
-    public static List<LabelError> ofContainers(Map<String, String> labels, Map<String, String> ofService) {
+    public static List<LabelError> ofContainers(Map<String, String> labels, Map<String, String> serviceLabels) {
         return of(labels, LabelPlace.OTHER).stream()
-                .filter(error -> !Objects.equals(labels.get(error.label()), ofService.get(error.label())))
+                .filter(error -> !Objects.equals(labels.get(error.label()), serviceLabels.get(error.label())))
                 .toList();
     }
 
@@ -80,7 +80,7 @@ public final class LabelErrors {
     /// The labels of a mount that concern the volume itself.
     public static Map<String, String> volumeWideLabels(VolumeUse use) {
         Map<String, String> shared = new TreeMap<>(use.labels());
-        shared.keySet().removeIf(key -> !Settings.isReserved(key) || OF_MOUNT.contains(key));
+        shared.keySet().removeIf(key -> !Settings.isReserved(key) || PER_MOUNT_KEYS.contains(key));
         return shared;
     }
 

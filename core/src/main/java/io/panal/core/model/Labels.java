@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Copies of a spec share it, so the labels of an object in the view are parsed once, and none of that is stored.
 final class Labels extends AbstractMap<String, String> {
-    private final Map<String, String> texts;
+    private final Map<String, String> entries;
     private final LabelPlace place;
 
     /// Parsed at the first use. Two threads may both do that: the results are equal, and their fields are final.
@@ -25,7 +25,7 @@ final class Labels extends AbstractMap<String, String> {
     private record ParsedSecret(String data, Optional<TraefikFiles> files) {}
 
     private Labels(Map<String, String> texts, LabelPlace place) {
-        this.texts = sortedCopy(texts);
+        this.entries = sortedCopy(texts);
         this.place = place;
     }
 
@@ -50,7 +50,7 @@ final class Labels extends AbstractMap<String, String> {
     Settings settings() {
         Settings parsed = settings;
         if (parsed == null) {
-            parsed = new Settings(texts, place);
+            parsed = new Settings(entries, place);
             settings = parsed;
         }
         return parsed;
@@ -58,16 +58,16 @@ final class Labels extends AbstractMap<String, String> {
 
     @Override
     public Set<Map.Entry<String, String>> entrySet() {
-        return texts.entrySet();
+        return entries.entrySet();
     }
 
     @Override
     public @Nullable String get(Object key) {
-        return texts.get(key);
+        return entries.get(key);
     }
 
     @Override
     public boolean containsKey(Object key) {
-        return texts.containsKey(key);
+        return entries.containsKey(key);
     }
 }

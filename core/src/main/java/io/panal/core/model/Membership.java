@@ -155,7 +155,7 @@ public record Membership(
         public Report {
             conditions = List.copyOf(conditions).stream()
                     .sorted(Comparator.comparing(Condition::severity))
-                    .limit(Condition.OF_NODE_MAX)
+                    .limit(Condition.PER_NODE_MAX)
                     .toList();
             host = Printable.line(host, NAME_CHARACTERS_MAX);
             managerAddress = Printable.line(managerAddress, NAME_CHARACTERS_MAX);

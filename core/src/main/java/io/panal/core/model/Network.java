@@ -32,8 +32,8 @@ public record Network(
         return new Network(id, Meta.UNSTAMPED, spec, Optional.empty(), false, Optional.empty());
     }
 
-    public Network withAllocation(Allocation given) {
-        return new Network(id, meta, spec, Optional.of(given), departing, sealing);
+    public Network withAllocation(Allocation newAllocation) {
+        return new Network(id, meta, spec, Optional.of(newAllocation), departing, sealing);
     }
 
     /// Marks the network as removed by its user.
@@ -58,12 +58,12 @@ public record Network(
     /// Whether every node has its own network of this name: `host`, `bridge`, and networks that each node creates
     /// from its own settings. The swarm allocates no addresses in them and creates no overlay.
     public boolean isNodeLocal() {
-        return isPredefined() || NetworkSpec.BY_EACH_NODE.contains(spec.driver());
+        return isPredefined() || NetworkSpec.UNDERLAY_DRIVERS.contains(spec.driver());
     }
 
     /// Whether it represents `host` or `bridge`, which users cannot create or remove.
     public boolean isPredefined() {
-        return NetworkSpec.OF_NODE.contains(spec.driver());
+        return NetworkSpec.PREDEFINED_DRIVERS.contains(spec.driver());
     }
 
     @Override
@@ -74,7 +74,7 @@ public record Network(
     /// The settings that a user chose (the body of `POST /networks/create`).
     ///
     /// @param configFrom the node's own network from which each node copies the settings; only with the drivers in
-    ///     [#BY_EACH_NODE]
+    ///     [#UNDERLAY_DRIVERS]
     @JsonInclude(Include.NON_EMPTY)
     public record NetworkSpec(
             @JsonInclude(Include.ALWAYS) String name,
@@ -101,20 +101,20 @@ public record Network(
         }
 
         /// Drivers that attach tasks directly to the physical network of their node.
-        public static final List<String> BY_EACH_NODE = List.of("macvlan", "ipvlan");
+        public static final List<String> UNDERLAY_DRIVERS = List.of("macvlan", "ipvlan");
 
         /// Drivers of the networks that every node has from the start. Each of these networks is named after its
         /// driver.
-        public static final List<String> OF_NODE = List.of("bridge", "host");
+        public static final List<String> PREDEFINED_DRIVERS = List.of("bridge", "host");
 
         /// The label with which Docker marks these networks.
-        private static final Map<String, String> PREDEFINED = Map.of("com.docker.swarm.predefined", "true");
+        private static final Map<String, String> PREDEFINED_LABELS = Map.of("com.docker.swarm.predefined", "true");
 
         /// Creates an object for a network that every node has, so that services can name it.
         ///
-        /// @param driver one of [#OF_NODE]
+        /// @param driver one of [#PREDEFINED_DRIVERS]
         public static NetworkSpec forPredefinedDriver(String driver) {
-            return new NetworkSpec(driver, PREDEFINED, driver, Map.of(), false, false, false, false, Optional.empty());
+            return new NetworkSpec(driver, PREDEFINED_LABELS, driver, Map.of(), false, false, false, false, Optional.empty());
         }
 
         public NetworkSpec {
@@ -160,7 +160,7 @@ public record Network(
     ///
     /// @param since when the present key came into use
     public record KeyRing(List<Key> keys, Instant since) {
-        private static final int KEPT = 3;
+        private static final int KEYS_MAX = 3;
 
         public KeyRing {
             keys = List.copyOf(keys);
@@ -169,9 +169,9 @@ public record Network(
             }
         }
 
-        /// @param present the present key in base 64, like `next`
-        public static KeyRing create(String present, String next, Instant now) {
-            return new KeyRing(List.of(new Key(1, present), new Key(2, next)), now);
+        /// @param current the present key in base 64, like `next`
+        public static KeyRing create(String current, String next, Instant now) {
+            return new KeyRing(List.of(new Key(1, current), new Key(2, next)), now);
         }
 
         /// The next key becomes the present one.
@@ -180,7 +180,7 @@ public record Network(
         public KeyRing rotate(String next, Instant now) {
             List<Key> rotated = new ArrayList<>(keys);
             rotated.add(new Key(keys.getLast().generation() + 1, next));
-            return new KeyRing(rotated.subList(Math.max(0, rotated.size() - KEPT), rotated.size()), now);
+            return new KeyRing(rotated.subList(Math.max(0, rotated.size() - KEYS_MAX), rotated.size()), now);
         }
 
         public Key currentKey() {

@@ -65,12 +65,12 @@ public record Node(
     }
 
     /// Adds what the node reported when it joined.
-    public Node withJoinInfo(JoinInfo arrival) {
-        NodeSpec desired = new NodeSpec(spec.name(), spec.labels(), spec.role(), arrival.availability());
-        String addr = arrival.address().isEmpty() ? status.addr() : arrival.address();
-        Status known = new Status(status.state(), status.message(), addr, status.reason());
-        Optional<Description> said = Optional.of(arrival.description());
-        return new Node(id, meta, desired, said, known, managerAddress, attachments, observed, Optional.empty());
+    public Node withJoinInfo(JoinInfo joinInfo) {
+        NodeSpec desired = new NodeSpec(spec.name(), spec.labels(), spec.role(), joinInfo.availability());
+        String addr = joinInfo.address().isEmpty() ? status.addr() : joinInfo.address();
+        Status newStatus = new Status(status.state(), status.message(), addr, status.reason());
+        Optional<Description> reportedDescription = Optional.of(joinInfo.description());
+        return new Node(id, meta, desired, reportedDescription, newStatus, managerAddress, attachments, observed, Optional.empty());
     }
 
     public Node withSpec(NodeSpec next) {
@@ -88,9 +88,9 @@ public record Node(
         return withSpec(new NodeSpec(spec.name(), spec.labels(), role, spec.availability()));
     }
 
-    public Node markReady(Description said, String address) {
+    public Node markReady(Description reportedDescription, String address) {
         var ready = new Status(State.READY, "", address, Optional.empty());
-        return new Node(id, meta, spec, Optional.of(said), ready, managerAddress, attachments, observed, specSince);
+        return new Node(id, meta, spec, Optional.of(reportedDescription), ready, managerAddress, attachments, observed, specSince);
     }
 
     public Node withState(State state, String message) {
@@ -137,13 +137,13 @@ public record Node(
 
     /// Stores what the node says about itself, and follows a manager to its new address.
     public Node withReport(Optional<Membership.Report> report) {
-        Node told = report.equals(membership().report())
+        Node updatedNode = report.equals(membership().report())
                 ? this
                 : withMembership(membership().withReport(report));
         return report.map(Membership.Report::managerAddress)
                 .filter(address -> !address.isEmpty() && actsAsManager())
-                .map(told::withManagerAddress)
-                .orElse(told);
+                .map(updatedNode::withManagerAddress)
+                .orElse(updatedNode);
     }
 
     /// Whether it may have a manager's certificate and call other managers: from its promotion until it has left.
@@ -207,8 +207,8 @@ public record Node(
         return !reported.isEmpty() && reported.stream().anyMatch(Condition::hindersTasks);
     }
 
-    public Node withAttachments(List<Task.Attachment> given) {
-        return new Node(id, meta, spec, description, status, managerAddress, given, observed, specSince);
+    public Node withAttachments(List<Task.Attachment> newAttachments) {
+        return new Node(id, meta, spec, description, status, managerAddress, newAttachments, observed, specSince);
     }
 
     @Override
@@ -233,7 +233,7 @@ public record Node(
         return address.startsWith("127.")
                 || address.equals(status.addr())
                 || description
-                        .filter(said -> said.hostAddresses().contains(address))
+                        .filter(host -> host.hostAddresses().contains(address))
                         .isPresent();
     }
 
@@ -248,12 +248,12 @@ public record Node(
         Stream<String> advertised = managerAddress.stream()
                 .map(address -> address.replaceFirst(":[0-9]+$", "").replaceAll("[\\[\\]]", ""));
         Stream<String> addresses = description.stream()
-                .flatMap(said -> said.hostAddresses().stream())
+                .flatMap(host -> host.hostAddresses().stream())
                 .filter(address -> !address.startsWith("127.") && !address.equals("::1"))
                 .filter(address -> address.length() <= ADDRESS_CHARACTERS_MAX)
                 .limit(ADDRESSES_MAX);
-        Stream<String> later = addressReport().hosts().filter(address -> !hasAddress(address));
-        return Stream.of(Stream.of(status.addr()), advertised, addresses, later)
+        Stream<String> addedSinceConnect = addressReport().hosts().filter(address -> !hasAddress(address));
+        return Stream.of(Stream.of(status.addr()), advertised, addresses, addedSinceConnect)
                 .flatMap(some -> some)
                 .toList();
     }
@@ -469,7 +469,7 @@ public record Node(
 
     /// The release of Panal that it runs; this one until it has said so.
     public String release() {
-        return description().map(said -> said.engine().engineVersion()).orElse(Release.CURRENT);
+        return description().map(host -> host.engine().engineVersion()).orElse(Release.CURRENT);
     }
 
     /// Returns the limit of the daemon's heap; the launcher's largest default if the node has not reported it.

@@ -23,10 +23,10 @@ public enum OptionKeys {
     public static final String ENABLE_IPV4 = "com.docker.network.enable_ipv4";
     public static final String ENABLE_IPV6 = "com.docker.network.enable_ipv6";
 
-    private static final String DOCKER = "com.docker.network.";
+    private static final String DOCKER_PREFIX = "com.docker.network.";
     private static final int WARNINGS_MAX = 20;
     private static final int KEY_CHARACTERS_MAX = 200;
-    private static final List<String> FALSE = List.of("false", "0", "f", "F", "FALSE", "False");
+    private static final List<String> FALSE_VALUES = List.of("false", "0", "f", "F", "FALSE", "False");
 
     private final String owner;
 
@@ -57,14 +57,14 @@ public enum OptionKeys {
             case OVERLAY ->
                 concat(
                         supportedKeys("", Network.ENCRYPTED, "dsr"),
-                        supportedKeys(DOCKER, "driver.mtu", "driver.overlay.vxlanid_list"),
+                        supportedKeys(DOCKER_PREFIX, "driver.mtu", "driver.overlay.vxlanid_list"),
                         advertisementKeys());
             case MACVLAN -> concat(supportedKeys("", "parent", "macvlan_mode"), ipFamilyKeys(), advertisementKeys());
             case IPVLAN -> concat(supportedKeys("", "parent", "ipvlan_mode", "ipvlan_flag"), ipFamilyKeys(), advertisementKeys());
             case IPAM_OF_HOST -> List.of();
             case IPAM_OF_SWARM ->
                 List.of(rejectedKey("ipam.serial", "the swarm always assigns addresses in turn; leave it out", "true"));
-            case ENDPOINT -> supportedKeys(DOCKER, "endpoint.ifname", "endpoint.sysctls");
+            case ENDPOINT -> supportedKeys(DOCKER_PREFIX, "endpoint.ifname", "endpoint.sysctls");
             case ATTACHMENT ->
                 List.of(
                         rejectedKey("endpoint.ifname", "Panal names the interfaces of tasks; leave it out"),
@@ -74,22 +74,22 @@ public enum OptionKeys {
 
     private static List<Key> bridgeKeys() {
         return concat(
-                supportedKeys(DOCKER + "bridge.", "name", "enable_icc", "enable_ip_masquerade", "host_binding_ipv4"),
-                supportedKeys(DOCKER, "bridge.gateway_mode_ipv4", "bridge.gateway_mode_ipv6", "host_ipv4", "host_ipv6"),
-                supportedKeys(DOCKER, "driver.mtu"),
+                supportedKeys(DOCKER_PREFIX + "bridge.", "name", "enable_icc", "enable_ip_masquerade", "host_binding_ipv4"),
+                supportedKeys(DOCKER_PREFIX, "bridge.gateway_mode_ipv4", "bridge.gateway_mode_ipv6", "host_ipv4", "host_ipv6"),
+                supportedKeys(DOCKER_PREFIX, "driver.mtu"),
                 List.of(
                         new Key.Refused(
-                                DOCKER + "bridge.inhibit_ipv4",
+                                DOCKER_PREFIX + "bridge.inhibit_ipv4",
                                 "the bridge always has the gateway's address; for another router use a macvlan network",
-                                FALSE),
+                                FALSE_VALUES),
                         new Key.Refused(
-                                DOCKER + "bridge.default_bridge",
+                                DOCKER_PREFIX + "bridge.default_bridge",
                                 "the default network is always the network bridge; leave it out",
-                                FALSE),
+                                FALSE_VALUES),
                         rejectedKey("bridge.trusted_host_interfaces", "use the gateway mode routed or nat-unprotected"),
                         rejectedKey(
                                 "container_iface_prefix",
-                                "name a container's interface with the driver option " + DOCKER + "endpoint.ifname",
+                                "name a container's interface with the driver option " + DOCKER_PREFIX + "endpoint.ifname",
                                 "eth")));
     }
 
@@ -108,8 +108,8 @@ public enum OptionKeys {
                 .toList();
     }
 
-    private static Key rejectedKey(String name, String instead, String... usual) {
-        return new Key.Refused(DOCKER + name, instead, List.of(usual));
+    private static Key rejectedKey(String name, String advice, String... acceptedValues) {
+        return new Key.Refused(DOCKER_PREFIX + name, advice, List.of(acceptedValues));
     }
 
     @SafeVarargs
@@ -122,10 +122,10 @@ public enum OptionKeys {
     public Optional<String> refusal(Map<String, String> options) {
         for (Key key : keys()) {
             String value = options.getOrDefault(key.name(), "");
-            if (key instanceof Key.Refused(String name, String instead, List<String> usual)
+            if (key instanceof Key.Refused(String name, String advice, List<String> acceptedValues)
                     && !value.isEmpty()
-                    && !usual.contains(value)) {
-                return Optional.of("option %s is not supported: %s".formatted(name, instead));
+                    && !acceptedValues.contains(value)) {
+                return Optional.of("option %s is not supported: %s".formatted(name, advice));
             }
         }
         return Optional.empty();

@@ -56,29 +56,29 @@ public record Problem(
         Objects.requireNonNull(since, "a problem needs a time");
     }
 
-    public static Problem of(Subject object, Condition what) {
+    public static Problem of(Subject object, Condition condition) {
         String owner = object.id().isEmpty() ? object.type() : object.type() + "/" + object.id();
         return new Problem(
-                owner + "/" + what.key(),
-                what.kind(),
-                what.severity(),
+                owner + "/" + condition.key(),
+                condition.kind(),
+                condition.severity(),
                 object,
-                what.since().truncatedTo(ChronoUnit.SECONDS),
-                what.cause(),
-                what.cure(),
+                condition.since().truncatedTo(ChronoUnit.SECONDS),
+                condition.cause(),
+                condition.cure(),
                 "",
                 false);
     }
 
     /// A node's own condition, whose cause lacks its name.
-    public static Problem reportedBy(Subject node, Condition what) {
-        return of(node, what.withCause("node %s: %s".formatted(node.name(), what.cause())));
+    public static Problem reportedBy(Subject node, Condition condition) {
+        return of(node, condition.withCause("node %s: %s".formatted(node.name(), condition.cause())));
     }
 
-    public Problem truncate(int characters) {
-        String briefCause = Printable.line(cause, characters);
-        String briefCure = Printable.line(cure, characters);
-        return new Problem(id, kind, severity, object, since, briefCause, briefCure, follows, refersToTasks);
+    public Problem truncate(int charactersMax) {
+        String briefCause = Printable.line(cause, charactersMax);
+        String briefRemedy = Printable.line(cure, charactersMax);
+        return new Problem(id, kind, severity, object, since, briefCause, briefRemedy, follows, refersToTasks);
     }
 
     public Problem withCause(String other) {

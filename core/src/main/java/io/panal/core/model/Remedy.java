@@ -87,11 +87,11 @@ public enum Remedy {
     ///
     /// @param isHosted whether the service of this name has a task on that worker
     public static String sanitize(String text, Predicate<String> isHosted) {
-        for (Remedy cure : values()) {
-            Matcher values = cure.pattern.matcher(text);
+        for (Remedy remedy : values()) {
+            Matcher values = remedy.pattern.matcher(text);
             boolean changesService = List.of(
                             LIMIT_SERVICE_MEMORY, LIMIT_SERVICE_PROCESSES, LIMIT_SERVICE_CPU, RAISE_SERVICE_CPU)
-                    .contains(cure);
+                    .contains(remedy);
             if (values.matches() && (!changesService || isHosted.test(values.group(2)))) {
                 return text;
             }

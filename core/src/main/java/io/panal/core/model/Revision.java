@@ -29,7 +29,7 @@ public record Revision(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isPrepared,
         Optional<StackRecord.Sized> history)
         implements Stored<Revision> {
-    private static final String OF_STACK = "stack/";
+    private static final String STACK_OWNER_PREFIX = "stack/";
 
     public Revision {
         hostPorts = List.copyOf(hostPorts);
@@ -62,17 +62,17 @@ public record Revision(
 
     /// What the carriers of a stack's history have in place of a service's id.
     public static Id<Service> historyOwnerId(String stack) {
-        return new Id<>(OF_STACK + stack);
+        return new Id<>(STACK_OWNER_PREFIX + stack);
     }
 
     /// Also true if a manager of Panal 0.2.0 has dropped the entry.
     public boolean isStackHistory() {
-        return serviceId.value().startsWith(OF_STACK);
+        return serviceId.value().startsWith(STACK_OWNER_PREFIX);
     }
 
     /// Returns the name of the stack whose history this revision carries; see [#isStackHistory].
     public String historyStack() {
-        return serviceId.value().substring(OF_STACK.length());
+        return serviceId.value().substring(STACK_OWNER_PREFIX.length());
     }
 
     public Optional<StackRelease> release() {

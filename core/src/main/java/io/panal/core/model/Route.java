@@ -40,7 +40,7 @@ public record Route(
     private static final int RULES_MAX = 64;
     /// HAProxy keeps 8 KB of a buffer free for them.
     private static final int HEADER_CHARACTERS_MAX = 6000;
-    private static final long WEIGHT_MAX = 500_000;
+    private static final long SERVICE_RULE_CHARACTERS_MAX = 500_000;
 
     private static final int HOST_CHARACTERS_MAX = 253;
     private static final int PATH_CHARACTERS_MAX = 200;
@@ -81,10 +81,10 @@ public record Route(
     ///     route
     /// @throws IllegalArgumentException with a message for the user
     public static void validateTotalRuleSize(long characters) {
-        if (characters > WEIGHT_MAX) {
+        if (characters > SERVICE_RULE_CHARACTERS_MAX) {
             throw new IllegalArgumentException(
                     "the rules of all its routes have more than %d characters: use fewer routes, or a wildcard"
-                            .formatted(WEIGHT_MAX));
+                            .formatted(SERVICE_RULE_CHARACTERS_MAX));
         }
     }
 

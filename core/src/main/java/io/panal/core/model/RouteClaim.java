@@ -52,8 +52,8 @@ public record RouteClaim(
         }
 
         /// Returns this router with other routes.
-        public Router withRoutes(List<Route> others) {
-            return new Router(others, vagueHosts, priority, entryPoints, middlewares, hasTls, tlsOptions, needsGuard);
+        public Router withRoutes(List<Route> newRoutes) {
+            return new Router(newRoutes, vagueHosts, priority, entryPoints, middlewares, hasTls, tlsOptions, needsGuard);
         }
 
         /// Returns this router with routes that connect to the tasks by TLS.
@@ -100,17 +100,17 @@ public record RouteClaim(
                     .map(route -> route.rules().isEmpty() ? route : route.withRules(List.of()))
                     .toList());
             return new RouteClaim(routes, true, "", routers, warnings);
-        } catch (IllegalArgumentException twice) {
-            return new RouteClaim(List.of(), true, String.valueOf(twice.getMessage()), routers);
+        } catch (IllegalArgumentException conflict) {
+            return new RouteClaim(List.of(), true, String.valueOf(conflict.getMessage()), routers);
         }
     }
 
     /// Returns this claim together with the routers of Traefik's files that lead to the same service. Panal's
     /// own label replaces those too.
-    public RouteClaim withFileRouters(List<Router> others) {
+    public RouteClaim withFileRouters(List<Router> fileRouters) {
         boolean takesRouters = equals(NONE) || (isOfTraefik && (problem.isEmpty() || routers.isEmpty()));
-        return takesRouters && !others.isEmpty()
-                ? ofRouters(Stream.concat(routers.stream(), others.stream()).toList(), warnings)
+        return takesRouters && !fileRouters.isEmpty()
+                ? ofRouters(Stream.concat(routers.stream(), fileRouters.stream()).toList(), warnings)
                 : this;
     }
 

@@ -48,35 +48,35 @@ record RouteLabels(Settings settings) {
                 .orElseGet(() -> new RouteClaim(routes.orElseThrow(), false, "", List.of()));
     }
 
-    private List<Route> buildRoutes(List<Route> named, Map<String, String> labels) {
+    private List<Route> buildRoutes(List<Route> declared, Map<String, String> labels) {
         String redirects = Label.HTTPS_REDIRECT_FROM.key();
         List<String> hosts = settings.find(Label.HTTPS_REDIRECT_FROM).orElse(List.of());
         long weight = Route.totalLength(labels.entrySet().stream()
                 .filter(label -> label.getKey().startsWith(Label.HTTPS + ".") && !redirects.equals(label.getKey())));
-        Route.validateTotalRuleSize((named.size() + hosts.size()) * weight);
+        Route.validateTotalRuleSize((declared.size() + hosts.size()) * weight);
         // First, so that refusals have the headers too.
-        List<RouteRule> first = headerRules(Label.HTTPS_RESPONSE_HEADER, RouteRule.ResponseHeader::new);
-        settings.find(Label.HTTPS_ALLOW).ifPresent(first::add);
-        settings.find(Label.HTTPS_RATE_LIMIT).ifPresent(first::add);
+        List<RouteRule> leadingRules = headerRules(Label.HTTPS_RESPONSE_HEADER, RouteRule.ResponseHeader::new);
+        settings.find(Label.HTTPS_ALLOW).ifPresent(leadingRules::add);
+        settings.find(Label.HTTPS_RATE_LIMIT).ifPresent(leadingRules::add);
         List<String> copied = settings.find(Label.HTTPS_AUTH_HEADERS).orElse(List.of());
         Optional<RouteRule> auth = settings.find(Label.HTTPS_AUTH)
-                .flatMap(asked -> settings.tryParse(
+                .flatMap(authRule -> settings.tryParse(
                         Label.HTTPS_AUTH_HEADERS.key(),
-                        () -> new RouteRule.ForwardAuth(asked.service(), asked.port(), asked.path(), copied)));
-        List<RouteRule> last = headerRules(Label.HTTPS_REQUEST_HEADER, RouteRule.RequestHeader::new);
+                        () -> new RouteRule.ForwardAuth(authRule.service(), authRule.port(), authRule.path(), copied)));
+        List<RouteRule> trailingRules = headerRules(Label.HTTPS_REQUEST_HEADER, RouteRule.RequestHeader::new);
         if (settings.value(Label.HTTPS_COMPRESS)) {
-            last.add(new RouteRule.Compress());
+            trailingRules.add(new RouteRule.Compress());
         }
         List<Route> routes =
-                named.stream().map(route -> withRules(route, first, auth, last)).toList();
+                declared.stream().map(route -> withRules(route, leadingRules, auth, trailingRules)).toList();
         return hosts.isEmpty()
                 ? routes
-                : settings.tryParse(redirects, () -> withRedirects(routes, first, hosts))
+                : settings.tryParse(redirects, () -> withRedirects(routes, leadingRules, hosts))
                         .orElse(routes);
     }
 
-    private Route withRules(Route route, List<RouteRule> first, Optional<RouteRule> auth, List<RouteRule> last) {
-        List<RouteRule> rules = new ArrayList<>(first);
+    private Route withRules(Route route, List<RouteRule> leadingRules, Optional<RouteRule> auth, List<RouteRule> trailingRules) {
+        List<RouteRule> rules = new ArrayList<>(leadingRules);
         if (settings.find(Label.HTTPS_USERS).isPresent()) {
             rules.add(new RouteRule.Passwords(List.of(), route.host(), ""));
         }
@@ -84,12 +84,12 @@ record RouteLabels(Settings settings) {
         if (settings.value(Label.HTTPS_STRIP_PREFIX) && !route.path().isEmpty()) {
             rules.add(new RouteRule.StripPrefix(List.of(route.plainPath())));
         }
-        rules.addAll(last);
+        rules.addAll(trailingRules);
         return route.withRules(rules);
     }
 
-    private static List<Route> withRedirects(List<Route> routes, List<RouteRule> first, List<String> hosts) {
-        List<RouteRule> rules = new ArrayList<>(first);
+    private static List<Route> withRedirects(List<Route> routes, List<RouteRule> leadingRules, List<String> hosts) {
+        List<RouteRule> rules = new ArrayList<>(leadingRules);
         rules.add(new RouteRule.Redirect(routes.getFirst().host(), 308));
         List<Route> all = new ArrayList<>(routes);
         for (String host : hosts) {

@@ -76,7 +76,7 @@ public sealed interface RouteRule {
     record Passwords(List<String> users, String realm, String userHeader) implements RouteRule {
         private static final int USERS_MAX = 1000;
         /// Costs are limited, because all routes of a node share the thread that checks them.
-        private static final Pattern LINE = Pattern.compile("[^:\\p{Cntrl}]{1,255}:("
+        private static final Pattern HTPASSWD_LINE = Pattern.compile("[^:\\p{Cntrl}]{1,255}:("
                 + "\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53}"
                 + "|\\$(apr1|1|[56](\\$rounds=[0-9]{1,6})?)\\$[./A-Za-z0-9]{1,16}\\$[./A-Za-z0-9]{22,86}"
                 + "|\\{SHA}[A-Za-z0-9+/]{27}=)");
@@ -87,7 +87,7 @@ public sealed interface RouteRule {
                 throw new IllegalArgumentException("a route has at most %d users".formatted(USERS_MAX));
             }
             for (int at = 0; at < users.size(); at++) {
-                if (!LINE.matcher(users.get(at)).matches()) {
+                if (!HTPASSWD_LINE.matcher(users.get(at)).matches()) {
                     throw new IllegalArgumentException(
                             "entry %d is not USER:HASH as `htpasswd -nB USER` prints it, with a cost of at most 14"
                                     .formatted(at + 1));

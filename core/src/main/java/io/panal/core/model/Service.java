@@ -79,13 +79,13 @@ public record Service(
     }
 
     private Service withRollback(
-            ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status, Optional<ServiceSpec> kept) {
+            ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status, Optional<ServiceSpec> newPreviousSpec) {
         return new Service(
                 id,
                 meta,
                 preserveScaledCount(previous),
                 previousRevision,
-                kept,
+                newPreviousSpec,
                 endpoint,
                 Optional.of(status),
                 jobStatus,
@@ -164,9 +164,9 @@ public record Service(
         return spec.replicas() == 0 && !isStopped() && spec.scalePolicy().isPresent();
     }
 
-    public Service withEndpoint(Endpoint given) {
+    public Service withEndpoint(Endpoint newEndpoint) {
         return new Service(
-                id, meta, spec, revision, previousSpec, given, updateStatus, jobStatus, rebalance, deployment, scaling);
+                id, meta, spec, revision, previousSpec, newEndpoint, updateStatus, jobStatus, rebalance, deployment, scaling);
     }
 
     public Service withUpdateStatus(UpdateStatus status) {
@@ -235,8 +235,8 @@ public record Service(
     }
 
     /// Makes a new job wait for the first time of its schedule.
-    public Service withFirstRunPending(Instant shown) {
-        return withJobStatus(new JobStatus(0, Optional.empty(), Optional.of(shown)));
+    public Service withFirstRunPending(Instant wallTime) {
+        return withJobStatus(new JobStatus(0, Optional.empty(), Optional.of(wallTime)));
     }
 
     @Override
@@ -367,8 +367,8 @@ public record Service(
         }
 
         /// The times of its schedule until then have had their runs, or are to have none.
-        public JobStatus withSettledUntil(Instant shown) {
-            return new JobStatus(jobIteration, lastExecution, Optional.of(shown));
+        public JobStatus withSettledUntil(Instant wallTime) {
+            return new JobStatus(jobIteration, lastExecution, Optional.of(wallTime));
         }
     }
 }

@@ -171,8 +171,8 @@ public record ServiceExtensions(
         }
 
         /// The same command with its image's name in the node's store.
-        public Hook withImage(String stored) {
-            return new Hook(command, user, privileged, workingDirectory, environment, stored, perReplica);
+        public Hook withImage(String storedImage) {
+            return new Hook(command, user, privileged, workingDirectory, environment, storedImage, perReplica);
         }
     }
 

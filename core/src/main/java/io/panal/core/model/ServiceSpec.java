@@ -66,7 +66,7 @@ public record ServiceSpec(
         return settings().value(Label.FENCE)
                 || mounts().stream()
                         .map(ContainerSpec.Mount::volumeLabels)
-                        .anyMatch(ofVolume -> ofVolume.containsKey(Label.VOLUME_TAKEOVER.key())
+                        .anyMatch(ofVolume -> ofVolume.containsKey(Label.VOLUME_FAILOVER.key())
                                 && VolumeSettings.of(ofVolume).hasAutomaticFailover());
     }
 
@@ -129,7 +129,7 @@ public record ServiceSpec(
                                 .containerSpec()
                                 .filter(container -> TraefikLabels.isEnabled(container.labels()))
                                 .isPresent()
-                ? new RouteClaim(List.of(), true, TraefikLabels.MISPLACED, List.of())
+                ? new RouteClaim(List.of(), true, TraefikLabels.MISPLACED_MESSAGE, List.of())
                 : claim;
     }
 

@@ -31,7 +31,7 @@ public final class Settings {
     /// The labels of a service that name secrets.
     public static final List<Setting<String>> SERVICE_SECRETS = List.of(Label.HTTPS_CERTIFICATE, Label.HTTPS_USERS);
 
-    private static final Pattern NEAR_PREFIX =
+    private static final Pattern MISSPELLED_PREFIX =
             Pattern.compile("(?i)\\s*+((?<exact>io.panal(?![a-z0-9]))|(io.|com.)?p[aeln]{3,5}\\.(?=https|[a-z]+\\.))");
 
     /// A search for the nearest key takes a millisecond, and a request may have thousands of labels.
@@ -84,7 +84,7 @@ public final class Settings {
         if (key.startsWith(Setting.PREFIX)) {
             return true;
         }
-        Matcher parts = NEAR_PREFIX.matcher(key);
+        Matcher parts = MISSPELLED_PREFIX.matcher(key);
         return parts.lookingAt()
                 && (parts.group("exact") != null
                         || definition(Setting.PREFIX + key.substring(parts.end()))

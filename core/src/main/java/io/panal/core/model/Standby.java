@@ -147,15 +147,15 @@ public record Standby(
         return withRoundEnded(Optional.empty(), failure);
     }
 
-    private Standby withRoundEnded(Optional<Copy> whole, Optional<Failure> error) {
-        var over = new Round(round.number(), round.startedAt(), false);
-        return new Standby(id, origin, node, over, whole, error, unfitSince, outage);
+    private Standby withRoundEnded(Optional<Copy> validCopy, Optional<Failure> error) {
+        var endedRound = new Round(round.number(), round.startedAt(), false);
+        return new Standby(id, origin, node, endedRound, validCopy, error, unfitSince, outage);
     }
 
     /// Notes the state of both nodes, and keeps the beginning of a state that lasts.
-    public Standby withNodeHealth(boolean isFit, Optional<Outage> ofOwner, Instant now) {
+    public Standby withNodeHealth(boolean isFit, Optional<Outage> ownerOutage, Instant now) {
         Optional<Instant> unfit = isFit ? Optional.empty() : Optional.of(unfitSince.orElse(now));
-        Optional<Outage> lasting = ofOwner.map(
+        Optional<Outage> lasting = ownerOutage.map(
                 next -> outage.filter(known -> known.fault() == next.fault()).orElse(next));
         return new Standby(id, origin, node, round, copy, failure, unfit, lasting);
     }

@@ -163,8 +163,8 @@ public record Task(
 
     /// Shows why the task has no node or address yet. Its state stays the same.
     public Task withWaitReason(TaskStatus.Reason reason, String error, Instant now) {
-        TaskStatus told = status.withError(reason, error).observedAt(now);
-        return new Task(id, meta, origin, nodeId, desiredState, pace, told, networksAttachments);
+        TaskStatus newStatus = status.withError(reason, error).observedAt(now);
+        return new Task(id, meta, origin, nodeId, desiredState, pace, newStatus, networksAttachments);
     }
 
     public Task assignedTo(Id<Node> node, Instant now) {
@@ -189,17 +189,17 @@ public record Task(
 
     /// Adds a report about the task, from its node or from the leader on the node's behalf. Ignores reports that
     /// are older than the present status, and all reports after the task's end.
-    public Task withReportedStatus(TaskStatus news) {
-        if (news.state().compareTo(status.state()) < 0 || status.state().isTerminal()) {
+    public Task withReportedStatus(TaskStatus reportedStatus) {
+        if (reportedStatus.state().compareTo(status.state()) < 0 || status.state().isTerminal()) {
             return this;
         }
         boolean begins =
-                news.state() == TaskState.RUNNING && pace.runningSince().isEmpty();
+                reportedStatus.state() == TaskState.RUNNING && pace.runningSince().isEmpty();
         Timing next = begins
                 ? new Timing(
-                        pace.startAfter(), Optional.of(news.timestamp()), pace.restarts(), pace.crashes(), pace.fence())
+                        pace.startAfter(), Optional.of(reportedStatus.timestamp()), pace.restarts(), pace.crashes(), pace.fence())
                 : pace;
-        return new Task(id, meta, origin, nodeId, desiredState, next, news, networksAttachments);
+        return new Task(id, meta, origin, nodeId, desiredState, next, reportedStatus, networksAttachments);
     }
 
     private boolean hasNode() {

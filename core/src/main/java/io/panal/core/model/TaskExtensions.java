@@ -14,7 +14,7 @@ public record TaskExtensions(Hooks hooks, ServiceHostOptions host) {
 
     /// The settings that an administrator must allow, because each removes some isolation between container and
     /// host.
-    public static final List<String> SUBJECTS = List.of("privileged", "devices", "pid", "ipc");
+    public static final List<String> HOST_PRIVILEGES = List.of("privileged", "devices", "pid", "ipc");
 
     private static final String HOST = "host";
 
@@ -23,7 +23,7 @@ public record TaskExtensions(Hooks hooks, ServiceHostOptions host) {
         host = host == null ? ServiceHostOptions.NONE : host;
     }
 
-    /// Which of [#SUBJECTS] the task uses.
+    /// Which of [#HOST_PRIVILEGES] the task uses.
     public NavigableSet<String> requiredPrivileges() {
         NavigableSet<String> needed = new TreeSet<>();
         boolean isPrivileged = Stream.of(hooks.preStart(), hooks.postStart(), hooks.preStop())

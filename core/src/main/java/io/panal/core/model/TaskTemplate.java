@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// `.Node.Platform.OS`, `.Task.ID`, `.Task.Name`, `.Task.Slot`, and `{{index .Service.Labels "name"}}` for a
 /// label. A text in quotes is inserted as it is: `{{"{{"}}` inserts two braces.
 public final class TaskTemplate {
-    private static final List<String> OF_EACH_TASK = List.of(
+    private static final List<String> PLACEHOLDERS = List.of(
             ".Service.ID",
             ".Service.Name",
             ".Node.ID",
@@ -37,22 +37,22 @@ public final class TaskTemplate {
     private static final Map<String, TemplateFunction> FUNCTIONS = functions();
 
     /// As long as an id, so that a template may take a part of it.
-    private static final String ANY_VALUE = "1".repeat(25);
+    private static final String DUMMY_VALUE = "1".repeat(25);
 
     /// For all templates of one task together, in characters.
-    private static final int WORK_OF_TASK = 2 << 20;
+    private static final int TASK_WORK_MAX = 2 << 20;
 
     /// For a name that managers fill in for every task or slot.
-    private static final int WORK_OF_NAME = 64 << 10;
+    private static final int NAME_WORK_MAX = 64 << 10;
 
     /// The size of a deployer's spec, so that its templates take no more of a node's memory than plain text could.
-    private static final int WORK_OF_DEPLOYER = 64 << 10;
+    private static final int DEPLOYER_WORK_MAX = 64 << 10;
 
     /// RFC 1035, 2.3.4.
     private static final int HOSTNAME_CHARACTERS_MAX = 253;
 
-    private static final String LABEL = ".Service.Labels.";
-    private static final String INDEX = "index .Service.Labels ";
+    private static final String LABEL_PREFIX = ".Service.Labels.";
+    private static final String LABEL_INDEX_PREFIX = "index .Service.Labels ";
 
     private final Map<String, String> values = new TreeMap<>();
     private final Map<String, String> labels;
@@ -70,7 +70,7 @@ public final class TaskTemplate {
 
     /// @param labels the service's labels
     public TaskTemplate(Subject task, Map<String, String> labels, Id<Node> node, Node.Description description) {
-        this(labels, WORK_OF_TASK);
+        this(labels, TASK_WORK_MAX);
         values.put(".Service.ID", task.service().value());
         values.put(".Service.Name", task.serviceName());
         values.put(".Task.ID", task.task().value());
@@ -102,22 +102,22 @@ public final class TaskTemplate {
 
     /// For checks before there are tasks: knows the names of all placeholders, but not their values.
     public static TaskTemplate forValidation(Map<String, String> labels) {
-        var template = new TaskTemplate(labels, WORK_OF_TASK);
-        OF_EACH_TASK.forEach(name -> template.values.put(name, ANY_VALUE));
+        var template = new TaskTemplate(labels, TASK_WORK_MAX);
+        PLACEHOLDERS.forEach(name -> template.values.put(name, DUMMY_VALUE));
         return template;
     }
 
     /// The same values, with the smaller budget of a deployer's task.
     public TaskTemplate withDeployerBudget() {
-        var template = new TaskTemplate(labels, WORK_OF_DEPLOYER);
+        var template = new TaskTemplate(labels, DEPLOYER_WORK_MAX);
         template.values.putAll(values);
         return template;
     }
 
     /// For budgets: each value is as long as the longest name of a task.
     public static TaskTemplate forWorstCaseSize(Map<String, String> labels) {
-        var template = new TaskTemplate(labels, WORK_OF_TASK);
-        OF_EACH_TASK.forEach(name -> template.values.put(name, ANY_VALUE.repeat(5)));
+        var template = new TaskTemplate(labels, TASK_WORK_MAX);
+        PLACEHOLDERS.forEach(name -> template.values.put(name, DUMMY_VALUE.repeat(5)));
         return template;
     }
 
@@ -125,7 +125,7 @@ public final class TaskTemplate {
     ///
     /// @param slot below 1 if the slot has no lasting number
     public static TaskTemplate ofSlot(Service service, int slot) {
-        var template = new TaskTemplate(service.spec().labels(), WORK_OF_NAME);
+        var template = new TaskTemplate(service.spec().labels(), NAME_WORK_MAX);
         template.values.put(".Service.ID", service.id().value());
         template.values.put(".Service.Name", service.spec().name());
         if (slot > 0) {
@@ -151,7 +151,7 @@ public final class TaskTemplate {
 
     /// As [#expand(String)], for a name that every node of a network gets; empty also if DNS could not have it.
     public Optional<String> expandHostname(String text) {
-        return expandWithin(text, new WorkBudget(WORK_OF_NAME))
+        return expandWithin(text, new WorkBudget(NAME_WORK_MAX))
                 .filter(name -> name.length() <= HOSTNAME_CHARACTERS_MAX);
     }
 
@@ -160,16 +160,16 @@ public final class TaskTemplate {
     }
 
     /// The known placeholders below one, such as `.Node`.
-    private Row buildContext(String above) {
+    private Row buildContext(String parentPath) {
         Map<String, @Nullable Object> fields = new TreeMap<>();
-        for (String name : OF_EACH_TASK) {
-            if (name.startsWith(above + ".") && values.containsKey(name)) {
-                String field = name.substring(above.length() + 1).split("\\.", -1)[0];
-                String path = above + "." + field;
+        for (String name : PLACEHOLDERS) {
+            if (name.startsWith(parentPath + ".") && values.containsKey(name)) {
+                String field = name.substring(parentPath.length() + 1).split("\\.", -1)[0];
+                String path = parentPath + "." + field;
                 fields.computeIfAbsent(field, _ -> path.equals(name) ? values.get(name) : buildContext(path));
             }
         }
-        if (above.equals(".Service")) {
+        if (parentPath.equals(".Service")) {
             fields.put("Labels", labels);
         }
         return new Row("template.Context", fields);
@@ -194,13 +194,13 @@ public final class TaskTemplate {
 
     /// Takes only placeholders, without statements and functions.
     ///
-    /// @param more returns values for other placeholders; receives the text between the braces
+    /// @param fallback returns values for other placeholders; receives the text between the braces
     /// @return empty if a placeholder is unknown to both, or not closed, or if the result exceeds `charactersMax`
-    public Optional<String> expand(String text, long charactersMax, Function<String, Optional<String>> more) {
+    public Optional<String> expand(String text, long charactersMax, Function<String, Optional<String>> fallback) {
         StringBuilder expanded = new StringBuilder(text.length());
         Map<String, Optional<String>> resolved = new LinkedHashMap<>();
         Function<String, Optional<String>> resolve =
-                placeholder -> value(placeholder).or(() -> more.apply(placeholder));
+                placeholder -> value(placeholder).or(() -> fallback.apply(placeholder));
         int at = 0;
         for (int open = text.indexOf("{{"); open >= 0; open = text.indexOf("{{", at)) {
             int close = text.indexOf("}}", open);
@@ -218,11 +218,11 @@ public final class TaskTemplate {
 
     /// Returns the value of a plain placeholder, such as `.Task.Slot`; empty if the placeholder is unknown.
     Optional<String> value(String placeholder) {
-        if (placeholder.startsWith(LABEL)) {
-            return Optional.ofNullable(labels.get(placeholder.substring(LABEL.length())));
+        if (placeholder.startsWith(LABEL_PREFIX)) {
+            return Optional.ofNullable(labels.get(placeholder.substring(LABEL_PREFIX.length())));
         }
-        if (placeholder.startsWith(INDEX)) {
-            String name = placeholder.substring(INDEX.length()).strip();
+        if (placeholder.startsWith(LABEL_INDEX_PREFIX)) {
+            String name = placeholder.substring(LABEL_INDEX_PREFIX.length()).strip();
             return Optional.of(labels.getOrDefault(name.substring(1, Math.max(1, name.length() - 1)), ""));
         }
         boolean isText = placeholder.length() > 1 && placeholder.indexOf('"', 1) == placeholder.length() - 1;

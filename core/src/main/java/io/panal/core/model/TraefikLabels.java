@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /// be the password.
 final class TraefikLabels {
     static final String ENABLE = "traefik.enable";
-    static final String MISPLACED =
+    static final String MISPLACED_MESSAGE =
             "Traefik's labels must be labels of the service, under deploy.labels, not of its containers";
 
     /// `NAME=VALUE` in lower case. They choose networks and certificates, or repeat a default. Middlewares are
@@ -41,11 +41,11 @@ final class TraefikLabels {
                   | responseforwarding\\.flushinterval = .* | serverstransport = .* )
             )""");
     /// Later versions pass over them.
-    private static final Pattern OF_TRAEFIK_1 = Pattern.compile(
+    private static final Pattern TRAEFIK_1_LABEL = Pattern.compile(
             "traefik\\.(?!(http|tcp|udp)\\.)([^.]+\\.)?(port|protocol|weight|domain|backend|frontend|redirectorservice)(\\..*)?");
 
     /// Traefik reads them only in its constraints.
-    private static final Pattern MARKER = Pattern.compile("(?s)traefik\\.(?!http|tcp|udp|tls|docker|swarm|enable).*");
+    private static final Pattern CONSTRAINT_MARKER = Pattern.compile("(?s)traefik\\.(?!http|tcp|udp|tls|docker|swarm|enable).*");
 
     private static final Pattern HEALTH_CHECK =
             Pattern.compile("traefik\\.http\\.services\\.[^.]+\\.loadbalancer\\.healthcheck\\..+");
@@ -91,8 +91,8 @@ final class TraefikLabels {
         return labels.entrySet().stream()
                 .filter(label -> {
                     String name = label.getKey().toLowerCase(Locale.ROOT);
-                    return MARKER.matcher(name).matches()
-                            && !OF_TRAEFIK_1.matcher(name).matches();
+                    return CONSTRAINT_MARKER.matcher(name).matches()
+                            && !TRAEFIK_1_LABEL.matcher(name).matches();
                 })
                 .toList();
     }
@@ -104,9 +104,9 @@ final class TraefikLabels {
 
     private static String unsupportedLabelMessage(String name, String value) {
         // Other values may be the hashes of passwords.
-        String shown = name.matches("(?i).*(constraint|\\.loadbalancer\\.).*") ? value : "...";
+        String redactedValue = name.matches("(?i).*(constraint|\\.loadbalancer\\.).*") ? value : "...";
         return "Panal does not understand the label %s, and it may protect the service: keep Traefik, or use the label %s"
-                .formatted(Route.quoteForMessage(name + "=" + shown), Label.HTTPS);
+                .formatted(Route.quoteForMessage(name + "=" + redactedValue), Label.HTTPS);
     }
 
     private RouteClaim read(Map<String, String> labels) {
@@ -134,11 +134,11 @@ final class TraefikLabels {
                             ? "this is Traefik's own dashboard"
                             : "the label traefik.http.routers.NAME.rule is missing");
         }
-        List<RouteClaim.Router> read = assignExcludedPaths(routers.entrySet().stream()
-                .map(each -> parseRouter(each.getKey(), each.getValue()))
+        List<RouteClaim.Router> parsedRouters = assignExcludedPaths(routers.entrySet().stream()
+                .map(entry -> parseRouter(entry.getKey(), entry.getValue()))
                 .toList());
 
-        RouteClaim claim = RouteClaim.ofRouters(read, List.copyOf(warnings));
+        RouteClaim claim = RouteClaim.ofRouters(parsedRouters, List.copyOf(warnings));
         return problems.isEmpty() ? claim : claim.withRejection(problems.getFirst());
     }
 
@@ -174,12 +174,12 @@ final class TraefikLabels {
                 && hosts(router).equals(List.of(Route.ANY_HOST));
     }
 
-    private void parseLabel(String written, String value) {
-        String name = written.toLowerCase(Locale.ROOT);
-        Matcher router = ROUTER.matcher(written);
+    private void parseLabel(String originalKey, String value) {
+        String name = originalKey.toLowerCase(Locale.ROOT);
+        Matcher router = ROUTER.matcher(originalKey);
         Matcher port = PORT.matcher(name);
         Matcher scheme = SCHEME.matcher(name);
-        if (OF_TRAEFIK_1.matcher(name).matches()) {
+        if (TRAEFIK_1_LABEL.matcher(name).matches()) {
             hasGuardOfTraefik1 |= name.contains("frontend.auth") || name.contains("frontend.whitelist");
         } else if (HEALTH_CHECK.matcher(name).matches()) {
             warnings.add("Traefik's health check has no effect: Panal follows the service's own healthcheck");
@@ -188,8 +188,8 @@ final class TraefikLabels {
         } else if (NOT_HTTP.matcher(name).matches()) {
             warnings.add(
                     "Panal does not serve its routers for TCP or UDP: these ports stay closed unless it publishes them");
-        } else if (name.startsWith("traefik.") && !MARKER.matcher(name).matches() && !isHarmless(name, value)) {
-            problems.add(unsupportedLabelMessage(written, value));
+        } else if (name.startsWith("traefik.") && !CONSTRAINT_MARKER.matcher(name).matches() && !isHarmless(name, value)) {
+            problems.add(unsupportedLabelMessage(originalKey, value));
         } else if (port.matches()) {
             ports.put(port.group(1), Integer.valueOf(value));
         } else if (scheme.matches()) {

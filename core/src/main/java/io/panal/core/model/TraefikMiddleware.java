@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public record TraefikMiddleware(Map<String, String> options) {
     private static final Pattern LABEL = Pattern.compile("(?is)traefik\\.http\\.middlewares\\.([^.]+)\\.(.+)");
     /// `NAME=VALUE` of all that [#toRules] does, or that asks for what Panal always does.
-    private static final Pattern UNDERSTOOD = Pattern.compile("""
+    private static final Pattern SUPPORTED_OPTION = Pattern.compile("""
             (?xsi) ( chain\\.middlewares | ip(allow|white)list\\.sourcerange | ratelimit\\.(average|period|burst)
                    | basicauth\\.(users|realm|removeheader|headerfield)
                    | forwardauth\\.( address | trustforwardheader | authresponseheaders | max(response)?bodysize
@@ -50,30 +50,30 @@ public record TraefikMiddleware(Map<String, String> options) {
     private static final String ADDRESS = "forwardauth.address";
     private static final String USERS_FILE = "basicauth.usersfile";
     /// Each is the name of an option too, without its hyphens.
-    private static final List<String> POLICIES = List.of(
+    private static final List<String> POLICY_HEADERS = List.of(
             "Content-Security-Policy",
             "Content-Security-Policy-Report-Only",
             "Referrer-Policy",
             "Permissions-Policy",
             "Feature-Policy");
     /// A scheme, a literal host or its beginning, and one group for the rest.
-    private static final Pattern OF_HOST = Pattern.compile(
+    private static final Pattern HOST_REDIRECT_REGEX = Pattern.compile(
             "\\^?(http(s\\??)?|\\(https\\?\\))://(\\((\\?:)?www\\\\?\\.\\)\\??)?([a-z0-9.-]|\\\\\\.){0,253}+/?\\(\\.[*+]\\)\\$?");
 
     /// An origin's domain, after any subdomains or at least one.
-    private static final Pattern OF_DOMAIN = Pattern.compile(
+    private static final Pattern ORIGIN_REGEX = Pattern.compile(
             "\\^?https://((?<any>\\Q([a-z0-9-]+.)*\\E)|(?<some>\\.[*+]|\\(\\.[*+]\\))\\.)?(?<domain>[a-z0-9][a-z0-9.-]*+)\\$?");
 
     /// Matches an expression for a literal beginning of a path, with one group for the rest. The beginning
     /// may end with a repeated part, as in `^/((api/)+)(.*)`.
-    private static final Pattern OF_PREFIX =
+    private static final Pattern PREFIX_REGEX =
             Pattern.compile("""
             (?x) \\^ (?<prefix> LITERAL )
             ( \\(\\( (?<repeated> LITERAL ) \\) (\\+|\\{1,}) \\) )?
             ( \\Q(.*)\\E | \\Q($|.*)\\E | (?<boundary> \\Q($|/.*)\\E | \\Q(/.*|$)\\E | \\Q(/.*)?$\\E ) ) \\$?
             """.replace("LITERAL", "(?:[\\w/~@:=-]|\\\\[+./-]){0,200}+"));
     /// Matches a literal replacement that ends with a group.
-    private static final Pattern BEFORE_GROUP = Pattern.compile("([^$]*+)\\$([13]|\\{[13]})");
+    private static final Pattern PREFIX_REPLACEMENT = Pattern.compile("([^$]*+)\\$([13]|\\{[13]})");
 
     /// By their names in lower case; empty unless Traefik reads the service's labels.
     public static Map<String, TraefikMiddleware> allOf(Map<String, String> labels) {
@@ -175,7 +175,7 @@ public record TraefikMiddleware(Map<String, String> options) {
         }
         NavigableSet<String> types = new TreeSet<>();
         options.forEach((name, value) -> {
-            if (!UNDERSTOOD.matcher(name + "=" + value).matches() || name.contains("=")) {
+            if (!SUPPORTED_OPTION.matcher(name + "=" + value).matches() || name.contains("=")) {
                 throw new IllegalArgumentException("Panal does not understand its option " + Route.quoteForMessage(name));
             }
             if (name.endsWith(".depth")
@@ -211,8 +211,8 @@ public record TraefikMiddleware(Map<String, String> options) {
     }
 
     private RouteRule replacePrefix() {
-        Matcher regex = OF_PREFIX.matcher(stringOption("replacepathregex.regex"));
-        Matcher replacement = BEFORE_GROUP.matcher(stringOption("replacepathregex.replacement"));
+        Matcher regex = PREFIX_REGEX.matcher(stringOption("replacepathregex.regex"));
+        Matcher replacement = PREFIX_REPLACEMENT.matcher(stringOption("replacepathregex.replacement"));
         if (!regex.matches()
                 || !replacement.matches()
                 || !replacement.group(2).contains(regex.group("repeated") == null ? "1" : "3")) {
@@ -264,7 +264,7 @@ public record TraefikMiddleware(Map<String, String> options) {
         }
         String regex = stringOption("redirectregex.regex").replace("\\/", "/");
         String replacement = stringOption("redirectregex.replacement").replaceAll("\\$\\{([0-9])}", "\\$$1");
-        if (OF_HOST.matcher(regex).matches()) {
+        if (HOST_REDIRECT_REGEX.matcher(regex).matches()) {
             Matcher match = Pattern.compile(regex).matcher("https://" + host + "/PATH");
             if (!match.matches()) {
                 return List.of();
@@ -302,7 +302,7 @@ public record TraefikMiddleware(Map<String, String> options) {
                 rules.add(new RouteRule.ResponseHeader(name, value.replace('\n', ' ')));
             }
         };
-        POLICIES.forEach(name ->
+        POLICY_HEADERS.forEach(name ->
                 respond.accept(name, stringOption("headers." + name.replace("-", "").toLowerCase(Locale.ROOT))));
         respond.accept(
                 "X-Frame-Options", options.getOrDefault("headers.customframeoptionsvalue", headerValueIfEnabled("framedeny", "DENY")));
@@ -331,7 +331,7 @@ public record TraefikMiddleware(Map<String, String> options) {
         List<String> origins = new ArrayList<>(listOption("headers.accesscontrolalloworiginlist"));
         origins.removeIf(origin -> origin.startsWith("."));
         for (String expression : listOption("headers.accesscontrolalloworiginlistregex")) {
-            Matcher parts = OF_DOMAIN.matcher(expression.replace("\\.", "."));
+            Matcher parts = ORIGIN_REGEX.matcher(expression.replace("\\.", "."));
             if (!parts.matches()) {
                 throw new IllegalArgumentException("Panal understands only origins of a domain and its subdomains");
             }

@@ -56,7 +56,7 @@ final class TraefikRule {
     private final List<List<String>> vagueHosts = new ArrayList<>();
     private boolean isUnderstood = true;
 
-    private int work;
+    private int matchesCreated;
 
     private TraefikRule(String text) {
         TOKEN.matcher(text).results().forEach(token -> tokens.add(token.group()));
@@ -66,7 +66,7 @@ final class TraefikRule {
     static int measureWork(String text) {
         var rule = new TraefikRule(text);
         var _ = rule.parseOr(0, false);
-        return rule.work;
+        return rule.matchesCreated;
     }
 
     TraefikRule(String text, int port) {
@@ -90,7 +90,7 @@ final class TraefikRule {
         isUnderstood &= tokens.isEmpty() && !routes.isEmpty();
         if (!isUnderstood) {
             routes.replaceAll(route -> route.withRules(List.of()));
-            if (work > WORK_MAX || routes.stream().anyMatch(Route::matchesAnyHost)) {
+            if (matchesCreated > WORK_MAX || routes.stream().anyMatch(Route::matchesAnyHost)) {
                 vagueHosts.add(List.of());
             }
         }
@@ -145,7 +145,7 @@ final class TraefikRule {
     }
 
     private List<Match> unite(List<Match> matches, List<Match> others) {
-        if (matches.size() >= MATCHES_MAX || work > WORK_MAX) {
+        if (matches.size() >= MATCHES_MAX || matchesCreated > WORK_MAX) {
             isUnderstood = false;
             return matches;
         }
@@ -159,7 +159,7 @@ final class TraefikRule {
         List<Match> common = new ArrayList<>();
         for (Match one : matches) {
             for (Match other : others) {
-                if (work > WORK_MAX) {
+                if (matchesCreated > WORK_MAX) {
                     return markUnsupported();
                 }
                 var both = new Match(
@@ -167,7 +167,7 @@ final class TraefikRule {
                         narrowerPath(one.path(), other.path()),
                         concat(one.excludedHosts(), other.excludedHosts()),
                         concat(one.excludedPaths(), other.excludedPaths()));
-                work += both.parsingCost();
+                matchesCreated += both.parsingCost();
                 common.add(both);
             }
         }
@@ -194,7 +194,7 @@ final class TraefikRule {
     }
 
     private List<Match> parseTerm(int depth, boolean isNegated) {
-        if (work > WORK_MAX) {
+        if (matchesCreated > WORK_MAX) {
             tokens.clear();
         }
         if (depth > DEPTH_MAX || tokens.isEmpty()) {
@@ -217,7 +217,7 @@ final class TraefikRule {
             String argument = quoted.matches("[`\"].+") ? quoted.substring(1, quoted.length() - 1) : "";
             matches.add(readArgument(name.toLowerCase(Locale.ROOT), argument));
         }
-        work += matches.size();
+        matchesCreated += matches.size();
         if (matches.isEmpty()) {
             return markUnsupported();
         }
@@ -264,7 +264,7 @@ final class TraefikRule {
     }
 
     private List<Match> markUnsupported() {
-        work++;
+        matchesCreated++;
         isUnderstood = false;
         return Match.ALL;
     }

@@ -58,7 +58,7 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
         }
 
         private List<Grant> impliedFeatures() {
-            return deploy.isEmpty() ? List.of() : Grant.OF_EARLIER_KEYS;
+            return deploy.isEmpty() ? List.of() : Grant.LEGACY_DEFAULTS;
         }
 
         /// Returns these rights with exactly the given features.

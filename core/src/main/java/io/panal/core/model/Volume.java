@@ -411,7 +411,7 @@ public record Volume(
                         home.former().stream().map(PreviousOwner::node),
                         transfer().stream().map(Transfer::target),
                         standbys().all().map(Standby::node))
-                .flatMap(each -> each)
+                .flatMap(nodeIds -> nodeIds)
                 .distinct()
                 .toList();
     }
@@ -446,7 +446,7 @@ public record Volume(
     /// @param loss the time from the copy to the last possible write
     public Volume failOverTo(Node target, String request, Duration loss, Instant now) {
         Standby used = standby().orElseThrow();
-        var takeover = new Standby.Failover(
+        var failover = new Standby.Failover(
                 now,
                 used.copy().orElseThrow().at(),
                 home.hostname(),
@@ -457,7 +457,7 @@ public record Volume(
                 .withStandbys(new Standbys(
                         Optional.empty(),
                         standbys().previous(),
-                        Optional.of(takeover),
+                        Optional.of(failover),
                         Optional.empty(),
                         Optional.empty()))
                 .withTransferEnded(new Outcome(

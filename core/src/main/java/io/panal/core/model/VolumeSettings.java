@@ -98,7 +98,7 @@ public record VolumeSettings(Settings settings) {
     }
 
     public boolean hasAutomaticFailover() {
-        return standbyInterval().isPresent() && settings.value(Label.VOLUME_TAKEOVER) == FailoverMode.AUTO;
+        return standbyInterval().isPresent() && settings.value(Label.VOLUME_FAILOVER) == FailoverMode.AUTO;
     }
 
     /// The name of the secret with restic's settings.

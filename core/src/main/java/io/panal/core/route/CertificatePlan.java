@@ -30,17 +30,17 @@ public record CertificatePlan(
     public static final Duration BACKDATING = Duration.ofHours(1);
 
     /// No authority asks for so long a wait, so a clock that was ahead has set it.
-    private static final Duration IMPLAUSIBLE_WAIT = Duration.ofDays(8);
+    private static final Duration PLAUSIBLE_RETRY_DELAY_MAX = Duration.ofDays(8);
 
     /// A name that does not reach the swarm, or an authority that is down, costs nobody's quota.
-    private static final Duration FIRST_WAIT = Duration.ofSeconds(5);
+    private static final Duration BACKOFF_INITIAL = Duration.ofSeconds(5);
 
-    private static final Duration LONGEST_WAIT = Duration.ofMinutes(15);
+    private static final Duration BACKOFF_MAX = Duration.ofMinutes(15);
 
     /// Let's Encrypt allows five failed validations of a name in an hour (2026): at 0, 2, 6, 14 and 30 minutes.
-    private static final Duration FIRST_COUNTED_WAIT = Duration.ofMinutes(2);
+    private static final Duration RATE_LIMITED_BACKOFF_INITIAL = Duration.ofMinutes(2);
 
-    private static final Duration LONGEST_COUNTED_WAIT = Duration.ofHours(6);
+    private static final Duration RATE_LIMITED_BACKOFF_MAX = Duration.ofHours(6);
     private static final int REASON_CHARACTERS_MAX = 400;
 
     /// @param present the certificate as it is stored, or [Certificate#forHost]
@@ -53,8 +53,8 @@ public record CertificatePlan(
             Optional<Certificate.Failure> previous = present.failure()
                     .filter(failure -> failure.source().equals(source.key()) && (failure.isCounted() || !isCounted));
             int count = previous.map(Certificate.Failure::count).orElse(0) + 1;
-            Duration wait = (isCounted ? FIRST_COUNTED_WAIT : FIRST_WAIT).multipliedBy(1L << Math.min(count - 1, 20));
-            Instant retryAt = now.plus(Collections.min(List.of(wait, isCounted ? LONGEST_COUNTED_WAIT : LONGEST_WAIT)));
+            Duration wait = (isCounted ? RATE_LIMITED_BACKOFF_INITIAL : BACKOFF_INITIAL).multipliedBy(1L << Math.min(count - 1, 20));
+            Instant retryAt = now.plus(Collections.min(List.of(wait, isCounted ? RATE_LIMITED_BACKOFF_MAX : BACKOFF_MAX)));
             return present.withFailure(new Certificate.Failure(
                     source.key(),
                     Printable.line(reason, REASON_CHARACTERS_MAX),
@@ -89,7 +89,7 @@ public record CertificatePlan(
             Optional<Instant> retry = present.failure()
                     .filter(failure -> failure.source().equals(source.key()))
                     .map(Certificate.Failure::retryAt)
-                    .filter(now.plus(IMPLAUSIBLE_WAIT)::isAfter);
+                    .filter(now.plus(PLAUSIBLE_RETRY_DELAY_MAX)::isAfter);
             return due.map(at -> retry.filter(at::isBefore).orElse(at));
         }
     }

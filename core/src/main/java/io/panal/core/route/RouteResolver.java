@@ -38,7 +38,7 @@ public record RouteResolver(
         BooleanSupplier hasOlderNodes) {
     private static final String STACK = "com.docker.stack.namespace";
     /// No service can have such a name.
-    private static final String UNKNOWN = "?";
+    private static final String UNRESOLVED_PREFIX = "?";
 
     public static RouteResolver forServices(List<ServiceSpec> all, HttpsSettings settings) {
         return forServices(all, settings, TraefikFiles.NONE);
@@ -83,11 +83,11 @@ public record RouteResolver(
                                     .toList()))
                             .toList();
             String problem = authServices(routes)
-                    .filter(name -> name.startsWith(UNKNOWN))
+                    .filter(name -> name.startsWith(UNRESOLVED_PREFIX))
                     .findFirst()
                     .map(name ->
                             "clients get 503, because the auth service %s is not found: deploy it, or write its full name"
-                                    .formatted(name.substring(UNKNOWN.length())))
+                                    .formatted(name.substring(UNRESOLVED_PREFIX.length())))
                     .orElse(
                             complete.warnings().contains(RouteClaim.NOT_STICKY) && !hasOneTask(spec)
                                     ? RouteClaim.NOT_STICKY
@@ -117,38 +117,38 @@ public record RouteResolver(
                         rule instanceof RouteRule.ForwardAuth auth ? Stream.of(auth.service()) : Stream.empty());
     }
 
-    /// @param asker the service whose labels have the rule; without one, only a full name counts
-    RouteRule resolveAuthRule(RouteRule rule, Optional<ServiceSpec> asker) {
+    /// @param referrer the service whose labels have the rule; without one, only a full name counts
+    RouteRule resolveAuthRule(RouteRule rule, Optional<ServiceSpec> referrer) {
         if (!(rule instanceof RouteRule.ForwardAuth auth)) {
             return rule;
         }
-        Optional<String> found = asker.isPresent()
-                ? resolveAuthService(auth.service(), asker.get())
+        Optional<String> found = referrer.isPresent()
+                ? resolveAuthService(auth.service(), referrer.get())
                 : services.apply(RouteLink.IS_CALLED, auth.service()).stream()
                         .map(ServiceSpec::name)
                         .filter(auth.service()::equals)
                         .findFirst();
-        return auth.withService(found.orElse(UNKNOWN + auth.service()));
+        return auth.withService(found.orElse(UNRESOLVED_PREFIX + auth.service()));
     }
 
     /// The full name of the service that another one calls so: in its stack, in the swarm, or else in its
     /// networks.
-    public Optional<String> resolveAuthService(String name, ServiceSpec asker) {
-        List<ServiceSpec> called = services.apply(RouteLink.IS_CALLED, name).stream()
-                .filter(other -> reaches.test(asker, other))
+    public Optional<String> resolveAuthService(String name, ServiceSpec referrer) {
+        List<ServiceSpec> candidates = services.apply(RouteLink.IS_CALLED, name).stream()
+                .filter(other -> reaches.test(referrer, other))
                 .toList();
-        List<String> networks = asker.desiredNetworks().stream()
+        List<String> networks = referrer.desiredNetworks().stream()
                 .map(TaskSpec.NetworkTarget::target)
                 .toList();
-        List<String> near = called.stream()
+        List<String> aliasMatches = candidates.stream()
                 .filter(other -> other.desiredNetworks().stream()
                         .anyMatch(target -> networks.contains(target.target())
                                 && target.aliases().contains(name)))
                 .map(ServiceSpec::name)
                 .toList();
-        return Stream.of(asker.labels().getOrDefault(STACK, "") + "_" + name, name)
-                .filter(full -> called.stream().anyMatch(other -> other.name().equals(full)))
+        return Stream.of(referrer.labels().getOrDefault(STACK, "") + "_" + name, name)
+                .filter(full -> candidates.stream().anyMatch(other -> other.name().equals(full)))
                 .findFirst()
-                .or(() -> near.size() == 1 ? Optional.of(near.getFirst()) : Optional.empty());
+                .or(() -> aliasMatches.size() == 1 ? Optional.of(aliasMatches.getFirst()) : Optional.empty());
     }
 }

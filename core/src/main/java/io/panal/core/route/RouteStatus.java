@@ -38,7 +38,7 @@ public record RouteStatus(
         boolean asleep) {
 
     /// No authority sends reminders any more.
-    private static final Duration LEAST_LIFE_OF_OWN = Duration.ofDays(14);
+    private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(14);
 
     /// Why the route has no certificate, or needs another one. One that is on its way is no trouble.
     public Optional<String> findProblem(Instant now) {
@@ -48,7 +48,7 @@ public record RouteStatus(
         if (end.filter(now::isAfter).isPresent()) {
             return Optional.of("the certificate has expired");
         }
-        return end.filter(at -> isUserSupplied && at.isBefore(now.plus(LEAST_LIFE_OF_OWN)))
+        return end.filter(at -> isUserSupplied && at.isBefore(now.plus(EXPIRY_WARNING_PERIOD)))
                 .map(_ -> "your certificate expires soon: create a new secret, and name it in the service's label");
     }
 

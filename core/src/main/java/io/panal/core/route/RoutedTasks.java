@@ -18,7 +18,7 @@ import java.util.Set;
 
 /// What proxies must know while the tasks behind a route are replaced.
 public final class RoutedTasks {
-    private static final Set<TaskState> OWN_ENDS = EnumSet.of(TaskState.COMPLETE, TaskState.FAILED, TaskState.REJECTED);
+    private static final Set<TaskState> UNPLANNED_END_STATES = EnumSet.of(TaskState.COMPLETE, TaskState.FAILED, TaskState.REJECTED);
 
     private RoutedTasks() {}
 
@@ -41,9 +41,9 @@ public final class RoutedTasks {
                 && (isUpdating
                         || view.tasksOf(service.id()).stream()
                                 .filter(task -> !task.isDesired()
-                                        || OWN_ENDS.contains(task.status().state()))
+                                        || UNPLANNED_END_STATES.contains(task.status().state()))
                                 .max(Comparator.comparing(task -> task.meta().createdAt()))
-                                .filter(task -> !OWN_ENDS.contains(task.status().state()))
+                                .filter(task -> !UNPLANNED_END_STATES.contains(task.status().state()))
                                 .isPresent());
     }
 

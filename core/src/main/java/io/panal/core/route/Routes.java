@@ -138,11 +138,11 @@ public final class Routes {
     }
 
     /// Middlewares and aliases reach neither into a deployer's stack nor out of it.
-    private static RouteResolver resolver(ServiceSpec asker, View view) {
-        boolean isConfined = isConfined(asker, view);
-        Predicate<Service> isNear = other -> Objects.equals(
+    private static RouteResolver resolver(ServiceSpec referrer, View view) {
+        boolean isConfined = isConfined(referrer, view);
+        Predicate<Service> isInScope = other -> Objects.equals(
                         other.spec().labels().get(Deployment.STACK),
-                        asker.labels().get(Deployment.STACK))
+                        referrer.labels().get(Deployment.STACK))
                 || (!other.isConfined() && !isConfined);
         return new RouteResolver(
                 view.httpsSettings(),
@@ -151,7 +151,7 @@ public final class Routes {
                         .filter(other -> link == RouteLink.COVERS
                                 || (link == RouteLink.IS_CALLED
                                         && other.spec().name().equals(name))
-                                || isNear.test(other))
+                                || isInScope.test(other))
                         .map(Service::spec)
                         .toList(),
                 (writer, other) -> view.serviceNamed(writer.name()).stream()

@@ -46,7 +46,7 @@ final class TraefikRoutes {
     private final TraefikFiles files;
     private final TraefikEntryPoints entryPoints;
     private final List<Router> hostlessRouters;
-    private final Map<String, List<RouterRoute>> covering = new TreeMap<>();
+    private final Map<String, List<RouterRoute>> routersByKey = new TreeMap<>();
     private final Map<String, Definition> definitions = new TreeMap<>();
     private final Set<String> warnings = new LinkedHashSet<>();
 
@@ -114,17 +114,17 @@ final class TraefikRoutes {
     }
 
     /// Checks one route of a router against the other routers, and returns it with all its rules.
-    private Route addRules(Route named, Router router, List<Definition> middlewares, boolean hadPlainHttp) {
-        requireNotShadowed(named, router);
-        requireNoGuardElsewhere(named, router);
-        requireNoHostlessGuard(named, router);
-        List<RouteRule> rules = new ArrayList<>(named.rules());
-        excludeHostlessPaths(named, router).ifPresent(rules::addFirst);
-        middlewares.forEach(middleware -> rules(middleware, named).forEach(rules::add));
-        if (hadPlainHttp && named.matchesAnyHost()) {
+    private Route addRules(Route baseRoute, Router router, List<Definition> middlewares, boolean hadPlainHttp) {
+        requireNotShadowed(baseRoute, router);
+        requireNoGuardElsewhere(baseRoute, router);
+        requireNoHostlessGuard(baseRoute, router);
+        List<RouteRule> rules = new ArrayList<>(baseRoute.rules());
+        excludeHostlessPaths(baseRoute, router).ifPresent(rules::addFirst);
+        middlewares.forEach(middleware -> rules(middleware, baseRoute).forEach(rules::add));
+        if (hadPlainHttp && baseRoute.matchesAnyHost()) {
             rules.add(new RouteRule.PlainHttp());
         }
-        Route route = named.withRules(rules);
+        Route route = baseRoute.withRules(rules);
         if (router.needsGuard() && !route.isGuarded()) {
             throw new IllegalArgumentException(
                     "only labels of Traefik 1 protect the service: replace them by a middleware, or remove them");
@@ -229,7 +229,7 @@ final class TraefikRoutes {
     }
 
     private Stream<Router> precedingRouters(Router router, Route route, String key) {
-        return covering.computeIfAbsent(key, this::routersWith).stream()
+        return routersByKey.computeIfAbsent(key, this::routersWith).stream()
                 .filter(other -> !other.route().excludes(route))
                 .map(RouterRoute::router)
                 .filter(other -> other.priority() > router.priority())

@@ -22,7 +22,7 @@ public final class Cron {
     private static final int FIELDS = 5;
     private static final int HOURS = 24;
     /// There can be eight years between two 29 Februaries.
-    private static final int YEARS = 9;
+    private static final int SEARCH_YEARS = 9;
 
     private final CronField minute;
     private final CronField hour;
@@ -91,7 +91,7 @@ public final class Cron {
     /// @return empty if there is none
     public Optional<Instant> next(Instant after) {
         LocalDate first = LocalDate.ofInstant(after, zone);
-        return first.datesUntil(first.plusYears(YEARS))
+        return first.datesUntil(first.plusYears(SEARCH_YEARS))
                 .filter(this::matchesDate)
                 .flatMap(date -> firstRunOn(date, after).stream())
                 .findFirst();
@@ -105,12 +105,12 @@ public final class Cron {
                 .isPresent()) {
             return runsOn(date).filter(time -> time.isAfter(after)).min(Instant::compareTo);
         }
-        LocalDateTime shown = LocalDateTime.ofInstant(after, zone);
-        int passed = date.equals(shown.toLocalDate()) ? shown.getHour() * 60 + shown.getMinute() : -1;
-        for (int at : hour.values()) {
-            Integer past = minute.values().higher(passed - at * 60);
-            if (past != null) {
-                return Optional.of(date.atTime(at, past).atZone(zone).toInstant());
+        LocalDateTime localAfter = LocalDateTime.ofInstant(after, zone);
+        int minutesPassed = date.equals(localAfter.toLocalDate()) ? localAfter.getHour() * 60 + localAfter.getMinute() : -1;
+        for (int hourOfDay : hour.values()) {
+            Integer minuteOfHour = minute.values().higher(minutesPassed - hourOfDay * 60);
+            if (minuteOfHour != null) {
+                return Optional.of(date.atTime(hourOfDay, minuteOfHour).atZone(zone).toInstant());
             }
         }
         return Optional.empty();
@@ -130,16 +130,16 @@ public final class Cron {
     }
 
     /// The instants at which clocks show a local time: one, unless clocks are set forward or back on that day.
-    private Stream<Instant> toInstants(LocalDateTime shown) {
+    private Stream<Instant> toInstants(LocalDateTime localTime) {
         ZoneRules rules = zone.getRules();
-        List<ZoneOffset> offsets = rules.getValidOffsets(shown);
+        List<ZoneOffset> offsets = rules.getValidOffsets(localTime);
         boolean isEveryHour = hour.values().size() == HOURS;
         if (offsets.isEmpty()) {
             return isEveryHour
                     ? Stream.empty()
-                    : Stream.of(rules.getTransition(shown).getInstant());
+                    : Stream.of(rules.getTransition(localTime).getInstant());
         }
-        return offsets.stream().limit(isEveryHour ? offsets.size() : 1).map(shown::toInstant);
+        return offsets.stream().limit(isEveryHour ? offsets.size() : 1).map(localTime::toInstant);
     }
 
     /// The schedule is invalid. Users may see the message.

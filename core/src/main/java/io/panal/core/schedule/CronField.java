@@ -21,14 +21,14 @@ record CronField(NavigableSet<Integer> values, boolean isWildcard) {
         WEEKDAY("day of the week", 0, 7, "sun mon tue wed thu fri sat");
 
         private final String title;
-        private final int least;
-        private final int most;
+        private final int min;
+        private final int max;
         private final String names;
 
-        Kind(String title, int least, int most, String names) {
+        Kind(String title, int min, int max, String names) {
             this.title = title;
-            this.least = least;
-            this.most = most;
+            this.min = min;
+            this.max = max;
             this.names = names;
         }
 
@@ -36,19 +36,19 @@ record CronField(NavigableSet<Integer> values, boolean isWildcard) {
             List<String> named = List.of(names.split(" "));
             int place = word.isEmpty() ? -1 : named.indexOf(word.toLowerCase(Locale.ROOT));
             if (place >= 0) {
-                return place + least;
+                return place + min;
             }
             boolean isNumber = !word.isEmpty()
                     && word.length() <= 4
                     && word.chars().allMatch(letter -> letter >= '0' && letter <= '9');
             int number = isNumber ? Integer.parseInt(word) : -1;
-            if (number < least || number > most) {
+            if (number < min || number > max) {
                 throw new Cron.Malformed("\"%s\" is not a valid %s: it must be from %d to %d%s"
                         .formatted(
                                 word,
                                 title,
-                                least,
-                                most,
+                                min,
+                                max,
                                 names.isEmpty() ? "" : " or " + named.getFirst() + " to " + named.getLast()));
             }
             return number;
@@ -74,9 +74,9 @@ record CronField(NavigableSet<Integer> values, boolean isWildcard) {
     private static List<Integer> parseRange(Kind kind, String text) {
         String[] stepped = text.split("/", 2);
         String[] range = stepped[0].split("-", 2);
-        int last = kind == Kind.WEEKDAY ? 6 : kind.most;
+        int last = kind == Kind.WEEKDAY ? 6 : kind.max;
         boolean isAll = stepped[0].equals("*");
-        int from = isAll ? kind.least : kind.parseValue(range[0]);
+        int from = isAll ? kind.min : kind.parseValue(range[0]);
         int to = last;
         if (!isAll && range.length == 2) {
             to = kind.parseValue(range[1]);

@@ -13,7 +13,7 @@ public enum Grant {
     TAKEOVER;
 
     /// The features that every deployer had before release 0.3.1. A new grant never joins this list.
-    public static final List<Grant> OF_EARLIER_KEYS = List.of(TEMPLATES, VOLUME_LABELS, MOVE, VERIFY, TAKEOVER);
+    public static final List<Grant> LEGACY_DEFAULTS = List.of(TEMPLATES, VOLUME_LABELS, MOVE, VERIFY, TAKEOVER);
 
     /// Returns the name in commands and in the API, such as `volume-labels`.
     public String word() {

@@ -29,22 +29,22 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
 
     /// The most pieces that a node sends at the same time. With more, all would be slower and none would finish
     /// earlier.
-    static final int LOANS_AT_ONCE = 3;
+    static final int UPLOADS_MAX = 3;
     /// The most transfers of one receiver that count towards this limit, so that it cannot block a source for
     /// others.
-    static final int LOANS_THAT_COUNT = 2;
+    static final int COUNTED_UPLOADS_PER_RECEIVER_MAX = 2;
     /// The most nodes that fetch one piece from the registry at the same time. The second is there in case the
     /// first is slow.
-    static final int REGISTRY_AT_ONCE = 2;
+    static final int REGISTRY_FETCHES_MAX = 2;
     /// The most requests of a node that can wait or be served at the same time; usually there are only a few.
-    static final int SEEKS_PER_NODE = 200;
+    static final int REQUESTS_PER_NODE_MAX = 200;
     /// How long to wait for nodes to report what they have; they answer immediately.
     static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
     /// After this time without a report, a transfer counts as ended. Nodes report every few seconds.
     static final Duration SILENCE_LIMIT = Duration.ofSeconds(20);
     /// After this time, a node no longer waits for others to fetch a piece, and goes to the registry itself. If a
     /// node has the piece but is busy, the wait continues.
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
+    static final Duration PEER_WAIT_TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration RETENTION = Duration.ofMinutes(1);
 
@@ -55,10 +55,10 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
 
     private final Map<Request, Transfer> transfers = new TreeMap<>();
     /// The node that stores the images of the swarm's own registry, as last sent to the nodes.
-    private Optional<Id<Node>> keeper = Optional.empty();
+    private Optional<Id<Node>> registryNode = Optional.empty();
 
     /// The version of the state that named this node. Events with an older state do not change it back.
-    private long keeperSince;
+    private long registryNodeVersion;
 
     private Optional<Instant> wake = Optional.empty();
 
@@ -88,7 +88,7 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         List<SharingEffect> effects = new ArrayList<>();
         announceRegistryChange(event.view(), effects);
         switch (event) {
-            case SharingEvent.MessageReceived said -> onMessage(said, now, effects);
+            case SharingEvent.MessageReceived received -> onMessage(received, now, effects);
             case SharingEvent.SessionClosed(Id<Node> node, String session, View _) -> {
                 if (isMember(node, session)) {
                     removeNode(node);
@@ -112,9 +112,9 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
     private void announceRegistryChange(View view, List<SharingEffect> effects) {
         Optional<Id<Node>> requested =
                 view.cluster().flatMap(cluster -> cluster.spec().registryNode());
-        if (!requested.equals(keeper) && view.version() >= keeperSince) {
-            keeper = requested;
-            keeperSince = view.version();
+        if (!requested.equals(registryNode) && view.version() >= registryNodeVersion) {
+            registryNode = requested;
+            registryNodeVersion = view.version();
             members.keySet().forEach(node -> effects.add(messageTo(node, new LeaderImageMessage.Registry(requested))));
         }
     }
@@ -128,33 +128,33 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         return member != null && member.session().equals(session);
     }
 
-    private void onMessage(SharingEvent.MessageReceived said, Instant now, List<SharingEffect> effects) {
-        Id<Node> node = said.node();
-        if (said.message() instanceof NodeImageMessage.Lends(int port)) {
+    private void onMessage(SharingEvent.MessageReceived received, Instant now, List<SharingEffect> effects) {
+        Id<Node> node = received.node();
+        if (received.message() instanceof NodeImageMessage.Lends(int port)) {
             removeNode(node);
-            members.put(node, new Member(said.session(), port));
-            effects.add(messageTo(node, new LeaderImageMessage.Registry(keeper)));
+            members.put(node, new Member(received.session(), port));
+            effects.add(messageTo(node, new LeaderImageMessage.Registry(registryNode)));
             images.forEach((image, copies) -> queryPieces(node, image, copies, now, effects));
-        } else if (isMember(node, said.session())) {
-            onMemberMessage(said, now, effects);
+        } else if (isMember(node, received.session())) {
+            onMemberMessage(received, now, effects);
         }
     }
 
-    private void onMemberMessage(SharingEvent.MessageReceived said, Instant now, List<SharingEffect> effects) {
-        Id<Node> node = said.node();
-        switch (said.message()) {
+    private void onMemberMessage(SharingEvent.MessageReceived received, Instant now, List<SharingEffect> effects) {
+        Id<Node> node = received.node();
+        switch (received.message()) {
             case NodeImageMessage.Lends _ -> throw new IllegalStateException("heard before");
-            case NodeImageMessage.Seeks seeks -> onPieceRequested(said, seeks, now, effects);
+            case NodeImageMessage.Seeks seeks -> onPieceRequested(received, seeks, now, effects);
             case NodeImageMessage.Visits(long number, boolean isPush) -> {
                 // Who writes to the registry or keeps it decides what managers run.
-                Optional<Id<Node>> there = keeper.filter(kept -> members.containsKey(kept)
+                Optional<Id<Node>> reachableRegistry = registryNode.filter(kept -> members.containsKey(kept)
                         && member(kept).port() > 0
-                        && isManager(kept, said.view())
-                        && (!isPush || isManager(node, said.view())));
-                effects.addAll(respond(new Request(node, number), isPush ? PUSH : REGISTRY, there, said.view()));
+                        && isManager(kept, received.view())
+                        && (!isPush || isManager(node, received.view())));
+                effects.addAll(respond(new Request(node, number), isPush ? PUSH : REGISTRY, reachableRegistry, received.view()));
             }
             case NodeImageMessage.Spares(long number, List<String> keys) -> {
-                NavigableSet<String> needed = NeededImages.of(said.view());
+                NavigableSet<String> needed = NeededImages.of(received.view());
                 effects.add(messageTo(
                         node,
                         new LeaderImageMessage.Needs(
@@ -175,12 +175,12 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         }
     }
 
-    private void onPieceRequested(SharingEvent.MessageReceived said, NodeImageMessage.Seeks seeks, Instant now, List<SharingEffect> effects) {
-        Id<Node> node = said.node();
+    private void onPieceRequested(SharingEvent.MessageReceived received, NodeImageMessage.Seeks seeks, Instant now, List<SharingEffect> effects) {
+        Id<Node> node = received.node();
         long pending = Stream.concat(waiting.keySet().stream(), transfers.keySet().stream())
                 .filter(one -> one.node().equals(node))
                 .count();
-        if (pending >= SEEKS_PER_NODE || !ImageEntitlement.mayFetch(said.view(), node, seeks.image())) {
+        if (pending >= REQUESTS_PER_NODE_MAX || !ImageEntitlement.mayFetch(received.view(), node, seeks.image())) {
             // The registry checks the node's rights itself.
             effects.add(messageTo(node, new LeaderImageMessage.Source(seeks.request(), Optional.empty())));
             return;
@@ -207,8 +207,8 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
                 .orElseThrow(() -> new IllegalStateException("node %s has no session".formatted(node)));
     }
 
-    private SharingEffect messageTo(Id<Node> node, LeaderImageMessage word) {
-        return new SharingEffect(node, member(node).session(), word);
+    private SharingEffect messageTo(Id<Node> node, LeaderImageMessage message) {
+        return new SharingEffect(node, member(node).session(), message);
     }
 
     private void removeNode(Id<Node> node) {
@@ -220,9 +220,9 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
 
     /// Answers the requests for which there is a source now.
     private void assignSources(View view, Instant now, List<SharingEffect> effects) {
-        for (Map.Entry<Request, Demand> asked : List.copyOf(waiting.entrySet())) {
-            Request request = asked.getKey();
-            Demand requested = asked.getValue();
+        for (Map.Entry<Request, Demand> entry : List.copyOf(waiting.entrySet())) {
+            Request request = entry.getKey();
+            Demand requested = entry.getValue();
             String piece = requested.message().piece();
             PieceLocations copies = requested.locations();
             copies.recordRequest(now);
@@ -232,11 +232,11 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
                     .filter(node -> view.nodes().find(node).isPresent())
                     .toList();
             Optional<Id<Node>> lender = lenders.stream()
-                    .filter(node -> uploadLoad(node) < LOANS_AT_ONCE && uploadsBetween(node, request.node()) < LOANS_AT_ONCE)
+                    .filter(node -> uploadLoad(node) < UPLOADS_MAX && uploadsBetween(node, request.node()) < UPLOADS_MAX)
                     .min(Comparator.comparingLong(this::uploadLoad));
-            boolean isOwnTurn = countTransfersOf(piece) < REGISTRY_AT_ONCE
-                    || !now.isBefore(requested.since().plus(TIMEOUT));
-            if (lender.isPresent() || (lenders.isEmpty() && !copies.isAwaitingReports(now) && isOwnTurn)) {
+            boolean mayUseRegistry = countTransfersOf(piece) < REGISTRY_FETCHES_MAX
+                    || !now.isBefore(requested.since().plus(PEER_WAIT_TIMEOUT));
+            if (lender.isPresent() || (lenders.isEmpty() && !copies.isAwaitingReports(now) && mayUseRegistry)) {
                 waiting.remove(request);
                 transfers.put(request, new Transfer(piece, lender, now));
                 effects.addAll(respond(request, piece, lender, view));
@@ -245,17 +245,17 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
     }
 
     private List<SharingEffect> respond(Request request, String piece, Optional<Id<Node>> lender, View view) {
-        List<SharingEffect> told = new ArrayList<>();
-        lender.ifPresent(node -> told.add(messageTo(node, new LeaderImageMessage.Admits(request.node(), piece))));
-        Optional<LeaderImageMessage.Lender> where = lender.map(node -> new LeaderImageMessage.Lender(
+        List<SharingEffect> messages = new ArrayList<>();
+        lender.ifPresent(node -> messages.add(messageTo(node, new LeaderImageMessage.Admits(request.node(), piece))));
+        Optional<LeaderImageMessage.Lender> source = lender.map(node -> new LeaderImageMessage.Lender(
                 node, view.nodes().require(node).status().addr(), member(node).port()));
-        told.add(messageTo(request.node(), new LeaderImageMessage.Source(request.number(), where)));
-        return told;
+        messages.add(messageTo(request.node(), new LeaderImageMessage.Source(request.number(), source)));
+        return messages;
     }
 
     private long uploadLoad(Id<Node> lender) {
         return uploadsByReceiver(lender).values().stream()
-                .mapToLong(count -> Math.min(count, LOANS_THAT_COUNT))
+                .mapToLong(count -> Math.min(count, COUNTED_UPLOADS_PER_RECEIVER_MAX))
                 .sum();
     }
 

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// The images that the swarm's services need: those of their tasks and hooks, now and after a rollback.
 public final class NeededImages {
     /// Of each stack. The images of its whole history could fill a disk.
-    private static final int GOOD_RELEASES = 3;
+    private static final int SUCCESSFUL_RELEASES_KEPT = 3;
 
     private NeededImages() {}
 
@@ -63,7 +63,7 @@ public final class NeededImages {
 
     private static void addReleaseImages(StackHistory history, NavigableSet<String> keys) {
         Stream<StackRelease> good =
-                history.releases().stream().filter(StackRelease::hasSucceeded).limit(GOOD_RELEASES);
+                history.releases().stream().filter(StackRelease::hasSucceeded).limit(SUCCESSFUL_RELEASES_KEPT);
         for (Member member : Stream.concat(good, history.defaultRollbackTarget().stream())
                 .flatMap(release -> history.members(release).stream())
                 .toList()) {

@@ -25,11 +25,11 @@ public sealed interface NodeImageMessage {
     /// @param request a number that the node uses only once
     /// @param without nodes that did not send the piece, or sent wrong data
     record Seeks(long request, String image, String piece, List<Id<Node>> without) implements NodeImageMessage {
-        private static final int WITHOUT_MAX = 100;
+        private static final int EXCLUDED_NODES_MAX = 100;
 
         public Seeks {
             checkLength(piece);
-            without = without.stream().limit(WITHOUT_MAX).toList();
+            without = without.stream().limit(EXCLUDED_NODES_MAX).toList();
             without.forEach(node -> checkLength(node.value()));
         }
     }

@@ -12,35 +12,35 @@ import java.util.TreeSet;
 /// The nodes that have pieces of one image, according to their reports.
 final class PieceLocations {
     /// Images have a few dozen pieces. If a node reports thousands, the rest is ignored.
-    private static final int MOST_PIECES = 2000;
+    private static final int PIECES_PER_NODE_MAX = 2000;
 
     private final Map<String, Set<Id<Node>>> holders = new TreeMap<>();
     /// By node, so that the inventions of one do not crowd out the pieces of others.
-    private final Map<Id<Node>, Integer> reported = new TreeMap<>();
+    private final Map<Id<Node>, Integer> pieceCounts = new TreeMap<>();
     /// Nodes that have not answered yet.
-    private final Set<Id<Node>> asked = new TreeSet<>();
+    private final Set<Id<Node>> awaitedNodes = new TreeSet<>();
 
-    private Instant timeout = Instant.EPOCH;
+    private Instant responseDeadline = Instant.EPOCH;
     private Instant lastRequested = Instant.EPOCH;
 
     void recordQuery(Id<Node> node, Instant until) {
-        asked.add(node);
-        timeout = until;
+        awaitedNodes.add(node);
+        responseDeadline = until;
     }
 
     void recordPieces(Id<Node> node, List<String> pieces) {
-        asked.remove(node);
+        awaitedNodes.remove(node);
         for (String piece : pieces) {
-            if (reported.getOrDefault(node, 0) < MOST_PIECES
+            if (pieceCounts.getOrDefault(node, 0) < PIECES_PER_NODE_MAX
                     && holders.computeIfAbsent(piece, _ -> new TreeSet<>()).add(node)) {
-                reported.merge(node, 1, Integer::sum);
+                pieceCounts.merge(node, 1, Integer::sum);
             }
         }
     }
 
     void removeNode(Id<Node> node) {
-        asked.remove(node);
-        reported.remove(node);
+        awaitedNodes.remove(node);
+        pieceCounts.remove(node);
         holders.values().removeIf(nodes -> nodes.remove(node) && nodes.isEmpty());
     }
 
@@ -50,7 +50,7 @@ final class PieceLocations {
 
     /// Whether a node may still report that it has the image.
     boolean isAwaitingReports(Instant now) {
-        return !asked.isEmpty() && now.isBefore(timeout);
+        return !awaitedNodes.isEmpty() && now.isBefore(responseDeadline);
     }
 
     void recordRequest(Instant now) {

@@ -44,7 +44,7 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
     /// @param latest the last address that was allocated; it may be free again
     /// @param sharers counts the owners beyond the first, because a [SlotAddress] belongs to volumes and tasks
     private record UsedAddresses(UsedNumbers numbers, long latest, PSortedMap<Long, Integer> sharers) {
-        static final UsedAddresses NOTHING = new UsedAddresses(UsedNumbers.NONE, Ipv4Addresses.NOTHING, TreePMap.empty());
+        static final UsedAddresses NOTHING = new UsedAddresses(UsedNumbers.NONE, Ipv4Addresses.INVALID, TreePMap.empty());
 
         UsedAddresses with(long address) {
             return numbers.has(address)
@@ -85,9 +85,9 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
                 changed = applyToAttachment(changed, gone, UsedAddresses::without);
             }
         }
-        for (Task.Attachment given : now) {
-            if (!before.contains(given)) {
-                changed = applyToAttachment(changed, given, UsedAddresses::with);
+        for (Task.Attachment added : now) {
+            if (!before.contains(added)) {
+                changed = applyToAttachment(changed, added, UsedAddresses::with);
             }
         }
         return new AddressLeases(changed);
@@ -102,9 +102,9 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
         UsedAddresses taken = networks.getOrDefault(attachment.network(), UsedAddresses.NOTHING);
         for (String text : attachment.addresses()) {
             long address = Ipv4Addresses.parse(text);
-            taken = address == Ipv4Addresses.NOTHING ? taken : step.apply(taken, address);
+            taken = address == Ipv4Addresses.INVALID ? taken : step.apply(taken, address);
         }
-        return taken.numbers().count() == 0 && taken.latest() == Ipv4Addresses.NOTHING
+        return taken.numbers().count() == 0 && taken.latest() == Ipv4Addresses.INVALID
                 ? networks.minus(attachment.network())
                 : networks.plus(attachment.network(), taken);
     }
@@ -145,10 +145,10 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
     /// Returns the same leases with other values of [#lastAllocatedByNetwork()].
     AddressLeases withLastAllocated(Map<String, Long> latest) {
         PSortedMap<Id<Network>, UsedAddresses> remembered = networks;
-        for (Map.Entry<String, Long> each : latest.entrySet()) {
-            Id<Network> network = new Id<>(each.getKey());
+        for (Map.Entry<String, Long> entry : latest.entrySet()) {
+            Id<Network> network = new Id<>(entry.getKey());
             UsedAddresses taken = usedIn(network);
-            remembered = remembered.plus(network, new UsedAddresses(taken.numbers(), each.getValue(), taken.sharers()));
+            remembered = remembered.plus(network, new UsedAddresses(taken.numbers(), entry.getValue(), taken.sharers()));
         }
         return new AddressLeases(remembered);
     }

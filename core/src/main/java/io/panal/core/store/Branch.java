@@ -11,8 +11,8 @@ import java.util.List;
 /// @param ends for each child, the number of elements up to its end
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) {
-    private static final int MOST = 32;
-    private static final int FEW = 8;
+    private static final int WIDTH_MAX = 32;
+    private static final int MERGE_BELOW_WIDTH = 8;
     private static final Branch[] NO_CHILDREN = {};
     private static final int[] NO_ENDS = {};
     static final Branch EMPTY = leaf(new Object[0], new long[0]);
@@ -53,7 +53,7 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
     /// Adds or removes levels above a changed root, until it is neither too wide nor has a single child.
     Branch asRoot() {
         Branch root = this;
-        while (root.width() > MOST) {
+        while (root.width() > WIDTH_MAX) {
             root = of(root.split(true));
         }
         while (root.children.length == 1) {
@@ -75,7 +75,7 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
         for (int i = 0; i < next.length; i++) {
             Branch child = next[i];
             if (child != children[i]) {
-                if (child.width() > MOST || child.width() < Math.min(FEW, children[i].width())) {
+                if (child.width() > WIDTH_MAX || child.width() < Math.min(MERGE_BELOW_WIDTH, children[i].width())) {
                     return rebalance(next);
                 }
                 if (child.elements[0] != firsts[i]) {
@@ -101,7 +101,7 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
         List<Branch> kept = new ArrayList<>(children.length + 1);
         for (int i = 0; i < children.length; i++) {
             Branch child = children[i];
-            if (child.width() > MOST) {
+            if (child.width() > WIDTH_MAX) {
                 kept.addAll(child.split(i == children.length - 1));
             } else if (child.width() > 0) {
                 kept.add(
@@ -114,7 +114,7 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
     }
 
     private boolean shouldMergeWith(Branch next) {
-        return Math.min(width(), next.width()) < FEW && width() + next.width() <= MOST;
+        return Math.min(width(), next.width()) < MERGE_BELOW_WIDTH && width() + next.width() <= WIDTH_MAX;
     }
 
     private Branch mergeWith(Branch next) {
@@ -132,10 +132,10 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
 
     /// @param isLast whether elements that are added in order will follow; the pieces before them then stay full
     private List<Branch> split(boolean isLast) {
-        int each = isLast ? MOST : Math.ceilDiv(width(), Math.ceilDiv(width(), MOST));
+        int partWidth = isLast ? WIDTH_MAX : Math.ceilDiv(width(), Math.ceilDiv(width(), WIDTH_MAX));
         List<Branch> pieces = new ArrayList<>();
-        for (int from = 0; from < width(); from += each) {
-            int to = Math.min(width(), from + each);
+        for (int from = 0; from < width(); from += partWidth) {
+            int to = Math.min(width(), from + partWidth);
             pieces.add(
                     isLeaf()
                             ? leaf(Arrays.copyOfRange(elements, from, to), Arrays.copyOfRange(numbers, from, to))

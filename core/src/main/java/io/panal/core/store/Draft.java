@@ -26,7 +26,7 @@ public final class Draft {
     private final Instant at;
     private final Map<Key, Change> changes = new LinkedHashMap<>();
     /// The values of `changes` in the order of their keys; empty until somebody asks.
-    private Optional<List<Change>> sorted = Optional.empty();
+    private Optional<List<Change>> sortedChanges = Optional.empty();
     private View view;
     /// Changes that `view` lacks. Many at once cost less than each by itself, so they wait for the next reader.
     private final List<Change> pending = new ArrayList<>();
@@ -77,7 +77,7 @@ public final class Draft {
             }
         }
         pending.add(change);
-        sorted = Optional.empty();
+        sortedChanges = Optional.empty();
     }
 
     /// Takes over the changes of a draft that began with this one's present view, without applying them again.
@@ -93,13 +93,13 @@ public final class Draft {
 
     /// In the order of their kinds' names, then of their ids.
     public List<Change> changes() {
-        if (sorted.isEmpty()) {
-            sorted = Optional.of(changes.entrySet().stream()
+        if (sortedChanges.isEmpty()) {
+            sortedChanges = Optional.of(changes.entrySet().stream()
                     .sorted(Map.Entry.comparingByKey())
                     .map(Map.Entry::getValue)
                     .toList());
         }
-        return sorted.get();
+        return sortedChanges.get();
     }
 
     public boolean isEmpty() {

@@ -33,7 +33,7 @@ public final class Footprints {
     static final Footprints NONE = new Footprints(PersistentStringMap.empty(), PersistentStringMap.empty(), Footprint.NONE);
 
     /// The kinds that count. The size of each depends only on the kinds before it; tasks count with their service.
-    private static final List<Kind<?>> KINDS =
+    private static final List<Kind<?>> MEASURED_KINDS =
             List.of(Kind.SECRET, Kind.CONFIG, Kind.NETWORK, Kind.VOLUME, Kind.SERVICE, Kind.REVISION);
 
     /// An object's own record, with its entries in the indexes and in this class.
@@ -93,7 +93,7 @@ public final class Footprints {
     /// Measures all objects of a view, after a snapshot was read.
     static Footprints measure(View view) {
         List<Change> all = new ArrayList<>();
-        KINDS.forEach(kind -> view.table(kind).all().forEach(object -> all.add(new Change.Put(object))));
+        MEASURED_KINDS.forEach(kind -> view.table(kind).all().forEach(object -> all.add(new Change.Put(object))));
         return NONE.after(all, View.EMPTY, view);
     }
 
@@ -191,7 +191,7 @@ public final class Footprints {
         private final Map<String, Set<String>> changed = new LinkedHashMap<>();
         private final Map<String, Optional<Entry>> entries = new LinkedHashMap<>();
         private final Map<String, Footprint> stacks = new LinkedHashMap<>();
-        private Footprint sum = total;
+        private Footprint newTotal = total;
 
         Editor(View previous, View view) {
             this.previous = previous;
@@ -203,7 +203,7 @@ public final class Footprints {
         }
 
         Footprints measureChanges() {
-            for (Kind<?> kind : KINDS) {
+            for (Kind<?> kind : MEASURED_KINDS) {
                 for (String id : changed.getOrDefault(kind.name(), Set.of())) {
                     replace(keyOf(kind, id), view.find(kind.name(), id).map(this::measure));
                 }
@@ -211,7 +211,7 @@ public final class Footprints {
             return new Footprints(
                     byObject.with(entries, entry -> entry),
                     byStack.with(stacks, stack -> stack.equals(Footprint.NONE) ? Optional.empty() : Optional.of(stack)),
-                    sum);
+                    newTotal);
         }
 
         private Optional<Entry> find(String key) {
@@ -229,7 +229,7 @@ public final class Footprints {
 
         private void adjustTotals(Entry entry, int sign) {
             Footprint footprint = entry.footprint();
-            sum = sum.add(footprint, sign);
+            newTotal = newTotal.add(footprint, sign);
             stacks.put(
                     entry.stack(),
                     stacks.computeIfAbsent(entry.stack(), Footprints.this::ofStack)

@@ -49,7 +49,7 @@ final class Indexes {
     /// The names of each [RouteLink].
     static final String BY_LINK = "link";
     /// The names of the services whose updates restart a service.
-    static final String BY_FOLLOWED = "followed";
+    static final String BY_RESTART_TRIGGER = "followed";
     /// The names of the secrets that a label of a service or volume may mean, also after a rollback.
     static final String BY_SECRET_NAME = "secret name";
 
@@ -60,22 +60,22 @@ final class Indexes {
     static final String BY_UNPLACED = "unplaced";
     /// Contains only the few objects with a certain property, such as tasks without a node, under one key for each
     /// property.
-    static final String BY_STANDING = "standing";
+    static final String BY_PROPERTY = "standing";
 
     static final String WAITING = "waiting";
-    static final String EVERYWHERE = "everywhere";
+    static final String GLOBAL_MODE = "everywhere";
     static final String SCALING = "scaling";
     static final String FENCED = "fenced";
     static final String INGRESS = "ingress";
     static final String MANAGER = "manager";
     static final String WITH_LOG = "with log";
     static final String IMPAIRED = "impaired";
-    static final String RECEIVER = "receiver";
-    static final String OPEN = "open";
-    static final String ENLISTED = "enlisted";
+    static final String ALERT_RECEIVER = "receiver";
+    static final String MONITORED_RELEASE = "open";
+    static final String WITH_MANAGER_ADDRESS = "enlisted";
 
     /// Keeps the tasks of a slot next to each other.
-    private static final PersistentSortedSet.Order<Task> BY_PLACE =
+    private static final PersistentSortedSet.Order<Task> SLOT_ORDER =
             new PersistentSortedSet.Order<>(task -> (long) task.origin().slot(), Indexes::compareBySlot);
 
     private Indexes() {}
@@ -94,7 +94,7 @@ final class Indexes {
                                         ? List.of()
                                         : List.of(network.spec().name())),
                         new Index<>(
-                                BY_STANDING,
+                                BY_PROPERTY,
                                 network -> network.spec().ingress() && !network.departing()
                                         ? List.of(INGRESS)
                                         : List.of()))));
@@ -107,21 +107,21 @@ final class Indexes {
                         new Index<>(BY_STACK, service -> stackKeys(service.spec().labels())),
                         new Index<>(BY_FILE, Indexes::secretAndConfigIds),
                         new Index<>(BY_SECRET_NAME, Indexes::secretNames),
-                        new Index<>(BY_FOLLOWED, Indexes::restartTriggerNames),
+                        new Index<>(BY_RESTART_TRIGGER, Indexes::restartTriggerNames),
                         new Index<>(BY_HOST, Indexes::hostKeys),
                         new Index<>(BY_LINK, Indexes::linkKeys),
-                        new Index<>(BY_STANDING, Indexes::propertyKeys))));
+                        new Index<>(BY_PROPERTY, Indexes::propertyKeys))));
         tables.put(
                 Kind.REVISION.name(),
                 Table.<Revision>empty(List.of(
                         new Index<>(
                                 BY_SERVICE,
                                 revision -> List.of(revision.serviceId().value())),
-                        new Index<>(BY_STANDING, Indexes::propertyKeys))));
+                        new Index<>(BY_PROPERTY, Indexes::propertyKeys))));
         tables.put(
                 Kind.TASK.name(),
                 Table.<Task>empty(List.of(
-                        new Index<>(BY_SERVICE, task -> List.of(task.serviceId().value()), BY_PLACE),
+                        new Index<>(BY_SERVICE, task -> List.of(task.serviceId().value()), SLOT_ORDER),
                         new Index<>(
                                 BY_NODE,
                                 task -> task.nodeId()
@@ -132,16 +132,16 @@ final class Indexes {
                         new Index<>(BY_FAILURE, Indexes::failureKeys),
                         new Index<>(BY_UNADDRESSED, task -> revisionKeyIf(isUnaddressed(task), task)),
                         new Index<>(BY_UNPLACED, task -> revisionKeyIf(isUnplaced(task), task)),
-                        new Index<>(BY_STANDING, Indexes::propertyKeys))));
+                        new Index<>(BY_PROPERTY, Indexes::propertyKeys))));
         tables.put(
                 Kind.SECRET.name(),
                 Table.<Secret>empty(List.of(
                         new Index<>(BY_STACK, secret -> stackKeys(secret.spec().labels())),
                         new Index<>(BY_NAME, secret -> List.of(secret.spec().name())),
                         new Index<>(
-                                BY_STANDING,
+                                BY_PROPERTY,
                                 secret -> secret.spec().labels().containsKey(Label.ALERT_FORMAT.key())
-                                        ? List.of(RECEIVER)
+                                        ? List.of(ALERT_RECEIVER)
                                         : List.of()))));
         tables.put(
                 Kind.CONFIG.name(),
@@ -161,7 +161,7 @@ final class Indexes {
                                 node -> node.attachments().stream()
                                         .map(attachment -> attachment.network().value())
                                         .toList()),
-                        new Index<>(BY_STANDING, Indexes::propertyKeys))));
+                        new Index<>(BY_PROPERTY, Indexes::propertyKeys))));
         tables.put(
                 Kind.VOLUME.name(),
                 Table.<Volume>empty(List.of(
@@ -271,12 +271,12 @@ final class Indexes {
     /// The networks in the service's spec, by id or name, and those in which it has a virtual address.
     private static List<String> networkKeys(Service service) {
         Stream<String> named = service.spec().desiredNetworks().stream().map(TaskSpec.NetworkTarget::target);
-        Stream<String> given = service.endpoint().virtualIps().stream()
+        Stream<String> allocated = service.endpoint().virtualIps().stream()
                 .map(vip -> vip.networkId().value());
         boolean isPublished = !service.spec().ingressPorts().isEmpty()
                 || service.spec().labels().containsKey(Label.HTTPS.key());
         Stream<String> ingress = isPublished ? Stream.of(INGRESS) : Stream.empty();
-        return Stream.of(named, given, ingress).flatMap(each -> each).distinct().toList();
+        return Stream.of(named, allocated, ingress).flatMap(keys -> keys).distinct().toList();
     }
 
     private static List<String> hostKeys(Service service) {
@@ -358,7 +358,7 @@ final class Indexes {
 
     private static List<String> modePropertyKeys(Service service) {
         return switch (service.spec().mode()) {
-            case Mode.Global _, Mode.GlobalJob _ -> List.of(EVERYWHERE);
+            case Mode.Global _, Mode.GlobalJob _ -> List.of(GLOBAL_MODE);
             case Mode.Replicated mode ->
                 mode.count() > 0 && service.spec().scalePolicy().isPresent() ? List.of(SCALING) : List.of();
             case Mode.ReplicatedJob _ -> List.of();
@@ -369,7 +369,7 @@ final class Indexes {
         return revision.release()
                         .filter(release -> release.judgement().isOpen())
                         .isPresent()
-                ? List.of(OPEN)
+                ? List.of(MONITORED_RELEASE)
                 : List.of();
     }
 
@@ -380,7 +380,7 @@ final class Indexes {
                         node.isManager() ? MANAGER : "",
                         node.isImpaired() ? IMPAIRED : "",
                         hasLog ? WITH_LOG : "",
-                        node.managerAddress().isPresent() ? ENLISTED : "")
+                        node.managerAddress().isPresent() ? WITH_MANAGER_ADDRESS : "")
                 .filter(key -> !key.isEmpty())
                 .toList();
     }

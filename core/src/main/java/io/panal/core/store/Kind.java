@@ -33,7 +33,7 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
     public static final Kind<Certificate> CERTIFICATE = new Kind<>("certificate", Certificate.class);
     public static final Kind<Issuer> ISSUER = new Kind<>("issuer", Issuer.class);
     public static final Kind<User> USER = new Kind<>("user", User.class);
-    public static final Kind<UserAuthority> USER_AUTHORITY = new Kind<>("user authority", UserAuthority.class);
+    public static final Kind<UserAuthority> USER_CA = new Kind<>("user authority", UserAuthority.class);
 
     /// All kinds, in the order in which snapshots contain them.
     public static final List<Kind<?>> ALL = List.of(
@@ -50,7 +50,7 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
             CERTIFICATE,
             ISSUER,
             USER,
-            USER_AUTHORITY);
+            USER_CA);
 
     /// This kind's place in [#ALL].
     int position() {
@@ -85,7 +85,7 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
             case Certificate _ -> CERTIFICATE;
             case Issuer _ -> ISSUER;
             case User _ -> USER;
-            case UserAuthority _ -> USER_AUTHORITY;
+            case UserAuthority _ -> USER_CA;
         };
     }
 }

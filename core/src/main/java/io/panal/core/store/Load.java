@@ -26,28 +26,28 @@ public record Load(
         return tasks == 0 && nanoCpus == 0 && memoryBytes == 0 && generic.isEmpty() && ports.isEmpty();
     }
 
-    /// @param more 1 if a task is added, -1 if one is removed
-    /// @param desired change in the number of tasks that should run
-    public Load adjust(Reservation reserved, int more, int desired) {
-        PMap<String, Long> things = generic;
-        for (var each : reserved.generic().entrySet()) {
-            things = addToCount(things, each.getKey(), more * each.getValue());
+    /// @param sign 1 if a task is added, -1 if one is removed
+    /// @param taskDelta change in the number of tasks that should run
+    public Load adjust(Reservation reserved, int sign, int taskDelta) {
+        PMap<String, Long> newGeneric = generic;
+        for (var resource : reserved.generic().entrySet()) {
+            newGeneric = addToCount(newGeneric, resource.getKey(), sign * resource.getValue());
         }
-        PMap<String, Long> taken = ports;
+        PMap<String, Long> newPorts = ports;
         for (String port : reserved.ports()) {
-            taken = addToCount(taken, port, more);
+            newPorts = addToCount(newPorts, port, sign);
         }
         return new Load(
                 node,
-                tasks + desired,
-                nanoCpus + more * reserved.nanoCpus(),
-                memoryBytes + more * reserved.memoryBytes(),
-                things,
-                taken);
+                tasks + taskDelta,
+                nanoCpus + sign * reserved.nanoCpus(),
+                memoryBytes + sign * reserved.memoryBytes(),
+                newGeneric,
+                newPorts);
     }
 
-    private static PMap<String, Long> addToCount(PMap<String, Long> counts, String key, long more) {
-        long next = counts.getOrDefault(key, 0L) + more;
+    private static PMap<String, Long> addToCount(PMap<String, Long> counts, String key, long delta) {
+        long next = counts.getOrDefault(key, 0L) + delta;
         return next == 0 ? counts.minus(key) : counts.plus(key, next);
     }
 }

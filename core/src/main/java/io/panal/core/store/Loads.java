@@ -26,8 +26,8 @@ public final class Loads implements DerivedIndex<Loads> {
     private record RevisionUsage(Reservation reserved, int tasks, boolean isStored) {
         static final RevisionUsage NONE = new RevisionUsage(Reservation.NOTHING, 0, false);
 
-        RevisionUsage addTasks(int more) {
-            return new RevisionUsage(reserved, tasks + more, isStored);
+        RevisionUsage addTasks(int delta) {
+            return new RevisionUsage(reserved, tasks + delta, isStored);
         }
 
         /// While the revision has tasks, the reservation stays the same, so that tasks release exactly what they
@@ -54,7 +54,7 @@ public final class Loads implements DerivedIndex<Loads> {
         }
     }
 
-    private static final int NUMBERED = 9;
+    private static final int SORT_KEY_CHARACTERS = 9;
     private static final PersistentSortedSet.Order<Load> BY_TASKS = new PersistentSortedSet.Order<>(
             load -> (long) load.tasks() << Integer.SIZE
                     | PersistentSortedSet.sortKey(load.node().value(), 4),
@@ -62,7 +62,7 @@ public final class Loads implements DerivedIndex<Loads> {
                     ? Integer.compare(one.tasks(), other.tasks())
                     : one.node().compareTo(other.node()));
     private static final PersistentSortedSet.Order<Share> SHARES = new PersistentSortedSet.Order<>(
-            share -> PersistentSortedSet.sortKey(share.node().value(), NUMBERED),
+            share -> PersistentSortedSet.sortKey(share.node().value(), SORT_KEY_CHARACTERS),
             (one, other) -> one.node().compareTo(other.node()));
 
     private static final PersistentSortedSet<Share> NO_SHARES = PersistentSortedSet.empty(SHARES);
@@ -70,23 +70,23 @@ public final class Loads implements DerivedIndex<Loads> {
     static final Loads NONE = new Loads(PersistentStringMap.empty(), PersistentStringMap.empty(), PersistentSortedSet.empty(BY_TASKS), PersistentStringMap.empty());
 
     /// The uses, by revision.
-    private final PersistentStringMap<RevisionUsage> uses;
+    private final PersistentStringMap<RevisionUsage> usageByRevision;
     /// Only nodes that have tasks.
-    private final PersistentStringMap<Load> nodes;
+    private final PersistentStringMap<Load> loadByNode;
     /// Only nodes that the state contains.
     private final PersistentSortedSet<Load> ranking;
     /// The shares, by service.
-    private final PersistentStringMap<PersistentSortedSet<Share>> shares;
+    private final PersistentStringMap<PersistentSortedSet<Share>> sharesByService;
 
     private Loads(PersistentStringMap<RevisionUsage> uses, PersistentStringMap<Load> nodes, PersistentSortedSet<Load> ranking, PersistentStringMap<PersistentSortedSet<Share>> shares) {
-        this.uses = uses;
-        this.nodes = nodes;
+        this.usageByRevision = uses;
+        this.loadByNode = nodes;
         this.ranking = ranking;
-        this.shares = shares;
+        this.sharesByService = shares;
     }
 
     public Load of(Id<Node> node) {
-        return nodes.find(node.value()).orElseGet(() -> Load.none(node));
+        return loadByNode.find(node.value()).orElseGet(() -> Load.none(node));
     }
 
     /// All nodes of the state, those with the fewest tasks first; equal ones in the order of their ids.
@@ -109,7 +109,7 @@ public final class Loads implements DerivedIndex<Loads> {
     }
 
     private PersistentSortedSet<Share> sharesOf(Id<Service> service) {
-        return shares.find(service.value()).orElse(NO_SHARES);
+        return sharesByService.find(service.value()).orElse(NO_SHARES);
     }
 
     /// Whether the state contains a task of this revision, even an ended one.
@@ -118,7 +118,7 @@ public final class Loads implements DerivedIndex<Loads> {
     }
 
     private RevisionUsage useOf(Id<Revision> revision) {
-        return uses.find(revision.value()).orElse(RevisionUsage.NONE);
+        return usageByRevision.find(revision.value()).orElse(RevisionUsage.NONE);
     }
 
     @Override
@@ -131,14 +131,14 @@ public final class Loads implements DerivedIndex<Loads> {
                             task,
                             move.previous().map(Task.class::cast),
                             move.next().map(Task.class::cast));
-                case Node node when move.countDelta() > 0 -> next.listed.put(of(node.id()));
-                case Node node when move.countDelta() < 0 -> next.listed.remove(of(node.id()));
+                case Node node when move.countDelta() > 0 -> next.rankingEditor.put(of(node.id()));
+                case Node node when move.countDelta() < 0 -> next.rankingEditor.remove(of(node.id()));
                 case Revision revision
                 when move.countDelta() > 0 ->
-                    next.used.put(revision.id().value(), useOf(revision.id()).withRevisionStored(revision));
+                    next.changedUsages.put(revision.id().value(), useOf(revision.id()).withRevisionStored(revision));
                 case Revision revision
                 when move.countDelta() < 0 ->
-                    next.used.put(revision.id().value(), useOf(revision.id()).withRevisionDeleted());
+                    next.changedUsages.put(revision.id().value(), useOf(revision.id()).withRevisionDeleted());
                 case Stored<?> _ -> {}
             }
         }
@@ -147,55 +147,55 @@ public final class Loads implements DerivedIndex<Loads> {
 
     /// Sums up changes, so that each node and service is stored once for all of its tasks.
     private final class Changes {
-        private final Map<String, RevisionUsage> used = new LinkedHashMap<>();
-        private final Map<String, Load> loaded = new LinkedHashMap<>();
-        private final PersistentSortedSet.Editor<Load> listed = ranking.edit();
+        private final Map<String, RevisionUsage> changedUsages = new LinkedHashMap<>();
+        private final Map<String, Load> changedLoads = new LinkedHashMap<>();
+        private final PersistentSortedSet.Editor<Load> rankingEditor = ranking.edit();
         /// By service: how many more tasks each node has.
-        private final Map<String, TaskDeltas> shared = new LinkedHashMap<>();
+        private final Map<String, TaskDeltas> deltasByService = new LinkedHashMap<>();
 
         private record TaskDeltas(Id<Service> service, Map<Id<Node>, Integer> tasks) {}
 
         void onTaskChanged(Task task, Optional<Task> previous, Optional<Task> next) {
-            Optional<Contribution> was = previous.flatMap(Contribution::of);
-            Optional<Contribution> is = next.flatMap(Contribution::of);
-            int more = (next.isPresent() ? 1 : 0) - (previous.isPresent() ? 1 : 0);
-            boolean isMoved = !was.equals(is);
-            if (!isMoved && more == 0) {
+            Optional<Contribution> before = previous.flatMap(Contribution::of);
+            Optional<Contribution> after = next.flatMap(Contribution::of);
+            int taskDelta = (next.isPresent() ? 1 : 0) - (previous.isPresent() ? 1 : 0);
+            boolean isMoved = !before.equals(after);
+            if (!isMoved && taskDelta == 0) {
                 return;
             }
             Id<Revision> revision = task.origin().revision();
-            RevisionUsage use = used.computeIfAbsent(revision.value(), _ -> useOf(revision));
-            used.put(revision.value(), use.addTasks(more));
+            RevisionUsage use = changedUsages.computeIfAbsent(revision.value(), _ -> useOf(revision));
+            changedUsages.put(revision.value(), use.addTasks(taskDelta));
             if (isMoved) {
-                was.ifPresent(part -> adjustLoad(task.serviceId(), part, use.reserved(), -1));
-                is.ifPresent(part -> adjustLoad(task.serviceId(), part, use.reserved(), 1));
+                before.ifPresent(part -> adjustLoad(task.serviceId(), part, use.reserved(), -1));
+                after.ifPresent(part -> adjustLoad(task.serviceId(), part, use.reserved(), 1));
             }
         }
 
-        /// @param more 1 if a task is added, -1 if one is removed
-        private void adjustLoad(Id<Service> service, Contribution part, Reservation reserved, int more) {
-            Load known = loaded.get(part.node().value());
+        /// @param sign 1 if a task is added, -1 if one is removed
+        private void adjustLoad(Id<Service> service, Contribution part, Reservation reserved, int sign) {
+            Load known = changedLoads.get(part.node().value());
             Load load = known == null ? of(part.node()) : known;
-            loaded.put(part.node().value(), load.adjust(reserved, more, more * part.desiredTaskCount()));
+            changedLoads.put(part.node().value(), load.adjust(reserved, sign, sign * part.desiredTaskCount()));
             if (part.isDesired()) {
-                shared.computeIfAbsent(service.value(), _ -> new TaskDeltas(service, new LinkedHashMap<>()))
+                deltasByService.computeIfAbsent(service.value(), _ -> new TaskDeltas(service, new LinkedHashMap<>()))
                         .tasks()
-                        .merge(part.node(), more, Integer::sum);
+                        .merge(part.node(), sign, Integer::sum);
             }
         }
 
         Loads build() {
-            for (Load next : loaded.values()) {
+            for (Load next : changedLoads.values()) {
                 ranking.find(BY_TASKS.rangeOf(of(next.node()))).ifPresent(previous -> {
-                    listed.remove(previous);
-                    listed.put(next);
+                    rankingEditor.remove(previous);
+                    rankingEditor.put(next);
                 });
             }
             return new Loads(
-                    uses.with(used, use -> use.tasks() == 0 && !use.isStored() ? Optional.empty() : Optional.of(use)),
-                    nodes.with(loaded, load -> load.isNone() ? Optional.empty() : Optional.of(load)),
-                    listed.build(),
-                    shares.with(shared, this::applyDeltas));
+                    usageByRevision.with(changedUsages, use -> use.tasks() == 0 && !use.isStored() ? Optional.empty() : Optional.of(use)),
+                    loadByNode.with(changedLoads, load -> load.isNone() ? Optional.empty() : Optional.of(load)),
+                    rankingEditor.build(),
+                    sharesByService.with(deltasByService, this::applyDeltas));
         }
 
         private Optional<PersistentSortedSet<Share>> applyDeltas(TaskDeltas growth) {

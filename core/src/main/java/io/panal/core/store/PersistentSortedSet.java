@@ -40,12 +40,12 @@ final class PersistentSortedSet<E> {
     static long sortKey(String text, int characters) {
         long number = 0;
         for (int i = 0; i < characters; i++) {
-            number = number << BITS | (i < text.length() ? Math.min(text.charAt(i), (1 << BITS) - 1) : 0);
+            number = number << BITS_PER_CHARACTER | (i < text.length() ? Math.min(text.charAt(i), (1 << BITS_PER_CHARACTER) - 1) : 0);
         }
         return number;
     }
 
-    private static final int BITS = 7;
+    private static final int BITS_PER_CHARACTER = 7;
 
     private final Order<E> order;
     private final Branch root;
@@ -271,8 +271,8 @@ final class PersistentSortedSet<E> {
     private final class RangeIterator implements Iterator<E> {
         private int next;
         private final int end;
-        private Branch leaf = Branch.EMPTY;
-        private int at;
+        private Branch currentLeaf = Branch.EMPTY;
+        private int indexInLeaf;
 
         RangeIterator(int next, int end) {
             this.next = next;
@@ -289,23 +289,23 @@ final class PersistentSortedSet<E> {
             if (next >= end) {
                 throw new NoSuchElementException();
             }
-            if (at == leaf.width()) {
+            if (indexInLeaf == currentLeaf.width()) {
                 descendToNextLeaf();
             }
             next++;
-            return element(leaf, at++);
+            return element(currentLeaf, indexInLeaf++);
         }
 
         private void descendToNextLeaf() {
-            leaf = root;
-            at = next;
-            while (!leaf.isLeaf()) {
+            currentLeaf = root;
+            indexInLeaf = next;
+            while (!currentLeaf.isLeaf()) {
                 int child = 0;
-                while (leaf.ends()[child] <= at) {
+                while (currentLeaf.ends()[child] <= indexInLeaf) {
                     child++;
                 }
-                at -= child == 0 ? 0 : leaf.ends()[child - 1];
-                leaf = leaf.children()[child];
+                indexInLeaf -= child == 0 ? 0 : currentLeaf.ends()[child - 1];
+                currentLeaf = currentLeaf.children()[child];
             }
         }
     }

@@ -10,7 +10,7 @@ import org.pcollections.OrderedPSet;
 /// shows that the request was already carried out.
 final class RecentlyRemovedIds {
     /// Far more than users remove while a request can still arrive.
-    static final int MOST = 1_000;
+    static final int IDS_MAX = 1_000;
 
     static final RecentlyRemovedIds NONE = new RecentlyRemovedIds(OrderedPSet.empty());
     private static final List<Kind<?>> KINDS = List.of(Kind.SERVICE, Kind.NETWORK, Kind.SECRET, Kind.CONFIG);
@@ -39,6 +39,6 @@ final class RecentlyRemovedIds {
             return this;
         }
         OrderedPSet<String> more = ids.plus(id.value());
-        return new RecentlyRemovedIds(more.size() > MOST ? more.minus(more.iterator().next()) : more);
+        return new RecentlyRemovedIds(more.size() > IDS_MAX ? more.minus(more.iterator().next()) : more);
     }
 }

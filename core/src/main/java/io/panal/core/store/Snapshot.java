@@ -48,7 +48,7 @@ public final class Snapshot {
             Stored<?> object) {}
 
     /// Objects that are added to the view together.
-    private static final int AT_ONCE = 50_000;
+    private static final int LOAD_BATCH_SIZE = 50_000;
 
     private Snapshot() {}
 
@@ -117,7 +117,7 @@ public final class Snapshot {
         Kind<?> kind = Kind.CLUSTER;
         while (from.nextToken() != JsonToken.END_ARRAY) {
             Stored<?> object = from.readValueAs(Entry.class).object();
-            if (run.size() == AT_ONCE || !kind.type().isInstance(object)) {
+            if (run.size() == LOAD_BATCH_SIZE || !kind.type().isInstance(object)) {
                 view = view.withSnapshotObjects(kind, run);
                 run.clear();
                 kind = Kind.of(object);

@@ -26,24 +26,24 @@ public final class Table<T extends Stored<T>> {
         }
     }
 
-    private static final int NUMBERED = 9;
+    private static final int SORT_KEY_CHARACTERS = 9;
     /// An object with more keys gets a set for them.
     private static final int SEARCHED_KEYS_MAX = 8;
 
     private static <T extends Stored<T>> PersistentSortedSet.Order<T> byId() {
         return new PersistentSortedSet.Order<>(
-                object -> PersistentSortedSet.sortKey(object.id().value(), NUMBERED),
+                object -> PersistentSortedSet.sortKey(object.id().value(), SORT_KEY_CHARACTERS),
                 (one, other) -> one.id().compareTo(other.id()));
     }
 
     private final List<Index<T>> indexes;
     private final PersistentSortedSet<T> rows;
-    private final List<PersistentStringMap<PersistentSortedSet<T>>> entries;
+    private final List<PersistentStringMap<PersistentSortedSet<T>>> indexContents;
 
     private Table(List<Index<T>> indexes, PersistentSortedSet<T> rows, List<PersistentStringMap<PersistentSortedSet<T>>> entries) {
         this.indexes = indexes;
         this.rows = rows;
-        this.entries = entries;
+        this.indexContents = entries;
     }
 
     static <T extends Stored<T>> Table<T> empty(List<Index<T>> indexes) {
@@ -53,7 +53,7 @@ public final class Table<T extends Stored<T>> {
     }
 
     public Optional<T> find(Id<T> id) {
-        long number = PersistentSortedSet.sortKey(id.value(), NUMBERED);
+        long number = PersistentSortedSet.sortKey(id.value(), SORT_KEY_CHARACTERS);
         return rows.find(new PersistentSortedSet.KeyRange<>(number, number, row -> row.id().compareTo(id)));
     }
 
@@ -68,13 +68,13 @@ public final class Table<T extends Stored<T>> {
     }
 
     /// The objects whose ids have this prefix, in the order of their ids.
-    public Collection<T> findByIdPrefix(String beginning) {
+    public Collection<T> findByIdPrefix(String prefix) {
         return rows.inRange(new PersistentSortedSet.KeyRange<>(
                 Long.MIN_VALUE,
                 Long.MAX_VALUE,
-                row -> row.id().value().startsWith(beginning)
+                row -> row.id().value().startsWith(prefix)
                         ? 0
-                        : row.id().value().compareTo(beginning)));
+                        : row.id().value().compareTo(prefix)));
     }
 
     /// The object with the highest id.
@@ -103,7 +103,7 @@ public final class Table<T extends Stored<T>> {
 
     /// All keys of an index.
     Stream<String> keys(String index) {
-        return entries.get(position(index)).keys();
+        return indexContents.get(position(index)).keys();
     }
 
     private PersistentSortedSet<T> rowsWithKey(String index, String key) {
@@ -120,7 +120,7 @@ public final class Table<T extends Stored<T>> {
     }
 
     private PersistentSortedSet<T> rowsWithKey(int index, String key) {
-        return entries.get(index)
+        return indexContents.get(index)
                 .find(key)
                 .orElseGet(() -> PersistentSortedSet.empty(indexes.get(index).order()));
     }
@@ -147,18 +147,18 @@ public final class Table<T extends Stored<T>> {
         Map<String, PersistentSortedSet.Editor<T>> editors = new LinkedHashMap<>();
         Function<String, PersistentSortedSet.Editor<T>> begin = key -> rowsWithKey(index, key).edit();
         for (ObjectChange<T> move : moves) {
-            Collection<String> is = move.next().map(keysOf).orElse(List.of());
-            is = is.size() > SEARCHED_KEYS_MAX ? new LinkedHashSet<>(is) : is;
+            Collection<String> newKeys = move.next().map(keysOf).orElse(List.of());
+            newKeys = newKeys.size() > SEARCHED_KEYS_MAX ? new LinkedHashSet<>(newKeys) : newKeys;
             for (String key : move.previous().map(keysOf).orElse(List.of())) {
-                if (!is.contains(key)) {
+                if (!newKeys.contains(key)) {
                     editors.computeIfAbsent(key, begin).remove(move.previous().orElseThrow());
                 }
             }
-            for (String key : is) {
+            for (String key : newKeys) {
                 editors.computeIfAbsent(key, begin).put(move.object());
             }
         }
-        return entries.get(index).with(editors, editor -> {
+        return indexContents.get(index).with(editors, editor -> {
             PersistentSortedSet<T> left = editor.build();
             return left.isEmpty() ? Optional.empty() : Optional.of(left);
         });

@@ -12,12 +12,12 @@ public final class UsedNumbers {
     static final UsedNumbers NONE = new UsedNumbers(TreePMap.empty(), TreePMap.empty(), 0);
 
     private final PSortedMap<Long, Long> words;
-    private final PSortedMap<Long, Integer> again;
+    private final PSortedMap<Long, Integer> extraReferences;
     private final int count;
 
-    private UsedNumbers(PSortedMap<Long, Long> words, PSortedMap<Long, Integer> again, int count) {
+    private UsedNumbers(PSortedMap<Long, Long> words, PSortedMap<Long, Integer> extraReferences, int count) {
         this.words = words;
-        this.again = again;
+        this.extraReferences = extraReferences;
         this.count = count;
     }
 
@@ -40,53 +40,53 @@ public final class UsedNumbers {
         return count;
     }
 
-    /// @param more 1 if a user is added, -1 if one is removed
-    UsedNumbers adjust(long number, int more) {
-        return more > 0 ? with(number) : without(number);
+    /// @param sign 1 if a user is added, -1 if one is removed
+    UsedNumbers adjust(long number, int sign) {
+        return sign > 0 ? with(number) : without(number);
     }
 
     UsedNumbers with(long number) {
         return has(number)
-                ? new UsedNumbers(words, again.plus(number, again.getOrDefault(number, 0) + 1), count)
-                : new UsedNumbers(words.plus(wordStart(number), word(number) | 1L << number), again, count + 1);
+                ? new UsedNumbers(words, extraReferences.plus(number, extraReferences.getOrDefault(number, 0) + 1), count)
+                : new UsedNumbers(words.plus(wordStart(number), word(number) | 1L << number), extraReferences, count + 1);
     }
 
     UsedNumbers without(long number) {
-        Integer others = again.get(number);
+        Integer others = extraReferences.get(number);
         if (others != null) {
-            return new UsedNumbers(words, others == 1 ? again.minus(number) : again.plus(number, others - 1), count);
+            return new UsedNumbers(words, others == 1 ? extraReferences.minus(number) : extraReferences.plus(number, others - 1), count);
         }
         if (!has(number)) {
             return this;
         }
         long left = word(number) & ~(1L << number);
-        return new UsedNumbers(left == 0 ? words.minus(wordStart(number)) : words.plus(wordStart(number), left), again, count - 1);
+        return new UsedNumbers(left == 0 ? words.minus(wordStart(number)) : words.plus(wordStart(number), left), extraReferences, count - 1);
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof UsedNumbers numbers && words.equals(numbers.words) && again.equals(numbers.again);
+        return other instanceof UsedNumbers numbers && words.equals(numbers.words) && extraReferences.equals(numbers.extraReferences);
     }
 
     @Override
     public int hashCode() {
-        return words.hashCode() * 31 + again.hashCode();
+        return words.hashCode() * 31 + extraReferences.hashCode();
     }
 
     /// How many numbers are in use between `from` and `to`, both included.
     long count(long from, long to) {
         return words.subMap(wordStart(from), true, to, true).entrySet().stream()
-                .mapToLong(each -> Long.bitCount(each.getValue() & rangeMask(each.getKey(), from, to)))
+                .mapToLong(entry -> Long.bitCount(entry.getValue() & rangeMask(entry.getKey(), from, to)))
                 .sum();
     }
 
     OptionalLong highest(long from, long to) {
-        for (var each = words.floorEntry(to); each != null && each.getKey() >= wordStart(from); ) {
-            long word = each.getValue() & rangeMask(each.getKey(), from, to);
+        for (var entry = words.floorEntry(to); entry != null && entry.getKey() >= wordStart(from); ) {
+            long word = entry.getValue() & rangeMask(entry.getKey(), from, to);
             if (word != 0) {
-                return OptionalLong.of(each.getKey() + Long.SIZE - 1 - Long.numberOfLeadingZeros(word));
+                return OptionalLong.of(entry.getKey() + Long.SIZE - 1 - Long.numberOfLeadingZeros(word));
             }
-            each = words.lowerEntry(each.getKey());
+            entry = words.lowerEntry(entry.getKey());
         }
         return OptionalLong.empty();
     }

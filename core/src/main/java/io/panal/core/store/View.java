@@ -154,7 +154,7 @@ public final class View {
 
     /// Present from the first user on.
     public Optional<UserAuthority> userCa() {
-        return table(Kind.USER_AUTHORITY).find(UserAuthority.ID);
+        return table(Kind.USER_CA).find(UserAuthority.ID);
     }
 
     public Collection<Service> servicesOfStack(String stack) {
@@ -240,12 +240,12 @@ public final class View {
 
     /// See [Node#isImpaired].
     public Collection<Node> impairedNodes() {
-        return nodes().lookUp(Indexes.BY_STANDING, Indexes.IMPAIRED);
+        return nodes().lookUp(Indexes.BY_PROPERTY, Indexes.IMPAIRED);
     }
 
     /// The secrets with the label `Label.ALERT_FORMAT`.
     public Collection<Secret> alertSecrets() {
-        return secrets().lookUp(Indexes.BY_STANDING, Indexes.RECEIVER);
+        return secrets().lookUp(Indexes.BY_PROPERTY, Indexes.ALERT_RECEIVER);
     }
 
     public Memo memo() {
@@ -301,17 +301,17 @@ public final class View {
 
     /// The nodes whose role is manager, in the order of their ids.
     public Collection<Node> managers() {
-        return nodes().lookUp(Indexes.BY_STANDING, Indexes.MANAGER);
+        return nodes().lookUp(Indexes.BY_PROPERTY, Indexes.MANAGER);
     }
 
     /// The nodes that have a copy of the log or should get one, in the order of their ids.
     public Collection<Node> nodesWithRaftLog() {
-        return nodes().lookUp(Indexes.BY_STANDING, Indexes.WITH_LOG);
+        return nodes().lookUp(Indexes.BY_PROPERTY, Indexes.WITH_LOG);
     }
 
     /// The nodes that have a manager's address, in the order of their ids.
     public Collection<Node> nodesWithManagerAddress() {
-        return nodes().lookUp(Indexes.BY_STANDING, Indexes.ENLISTED);
+        return nodes().lookUp(Indexes.BY_PROPERTY, Indexes.WITH_MANAGER_ADDRESS);
     }
 
     /// The nodes that have an address of their own in a network, in the order of their ids.
@@ -363,7 +363,7 @@ public final class View {
     ///
     /// @param retried tasks that have found no address or no node are included only for these revisions
     public Collection<Task> tasksWaiting(Collection<Id<Revision>> retried) {
-        Collection<Task> untried = tasks().lookUp(Indexes.BY_STANDING, Indexes.WAITING);
+        Collection<Task> untried = tasks().lookUp(Indexes.BY_PROPERTY, Indexes.WAITING);
         if (retried.isEmpty()) {
             return untried;
         }
@@ -411,31 +411,31 @@ public final class View {
 
     /// The services that run a task on every suitable node.
     public Collection<Service> globalServices() {
-        return services().lookUp(Indexes.BY_STANDING, Indexes.EVERYWHERE);
+        return services().lookUp(Indexes.BY_PROPERTY, Indexes.GLOBAL_MODE);
     }
 
     public Collection<Service> servicesFenced() {
-        return services().lookUp(Indexes.BY_STANDING, Indexes.FENCED);
+        return services().lookUp(Indexes.BY_PROPERTY, Indexes.FENCED);
     }
 
     /// The tasks that have a fence and have not ended.
     public Collection<Task> tasksFenced() {
-        return tasks().lookUp(Indexes.BY_STANDING, Indexes.FENCED);
+        return tasks().lookUp(Indexes.BY_PROPERTY, Indexes.FENCED);
     }
 
     /// Those among them whose service has or had this name.
     public Collection<Task> fencedTasksOfService(String service) {
-        return tasks().lookUp(Indexes.BY_STANDING, Indexes.fencedServiceKey(service));
+        return tasks().lookUp(Indexes.BY_PROPERTY, Indexes.fencedServiceKey(service));
     }
 
     /// Those among these that have the same slot as a task.
     public Collection<Task> fencedTasksInSlot(String service, Task task) {
-        return tasks().lookUp(Indexes.BY_STANDING, Indexes.fencedSlotKey(service, task));
+        return tasks().lookUp(Indexes.BY_PROPERTY, Indexes.fencedSlotKey(service, task));
     }
 
     /// The services that scale by load, and are awake.
     public Collection<Service> activeAutoscaledServices() {
-        return services().lookUp(Indexes.BY_STANDING, Indexes.SCALING);
+        return services().lookUp(Indexes.BY_PROPERTY, Indexes.SCALING);
     }
 
     /// The services that have or request this published port.
@@ -450,7 +450,7 @@ public final class View {
 
     /// The services whose tasks restart after each update of the service with this name.
     public Collection<Service> servicesRestartedBy(String name) {
-        return services().lookUp(Indexes.BY_FOLLOWED, name);
+        return services().lookUp(Indexes.BY_RESTART_TRIGGER, name);
     }
 
     /// The services that use a network, in the order of their ids: their specs name it, or they have an address in
@@ -471,7 +471,7 @@ public final class View {
 
     /// The carriers of the releases whose verdict may still change.
     public Collection<Revision> openReleases() {
-        return revisions().lookUp(Indexes.BY_STANDING, Indexes.OPEN);
+        return revisions().lookUp(Indexes.BY_PROPERTY, Indexes.MONITORED_RELEASE);
     }
 
     public Optional<Service> serviceNamed(String name) {
@@ -483,7 +483,7 @@ public final class View {
     }
 
     public Optional<Network> ingress() {
-        return networks().lookUp(Indexes.BY_STANDING, Indexes.INGRESS).stream().findFirst();
+        return networks().lookUp(Indexes.BY_PROPERTY, Indexes.INGRESS).stream().findFirst();
     }
 
     public Optional<Secret> secretNamed(String name) {
@@ -546,8 +546,8 @@ public final class View {
     }
 
     private View withFootprints(Footprints next) {
-        var sums = new Aggregates(tallies.leases(), tallies.slots(), tallies.loads(), tallies.mounts(), next);
-        return new View(version, tables, sums, removed, decisions, committedAt);
+        var aggregates = new Aggregates(tallies.leases(), tallies.slots(), tallies.loads(), tallies.mounts(), next);
+        return new View(version, tables, aggregates, removed, decisions, committedAt);
     }
 
     private static Kind<?> kindOf(Change change) {

@@ -9,26 +9,26 @@ import java.util.Set;
 
 /// Parses the tokens of one action.
 final class ActionParser {
-    private final List<String> words;
-    private final Set<String> added;
-    private int at;
+    private final List<String> tokens;
+    private final Set<String> customFunctions;
+    private int position;
     private int depth;
 
-    /// @param added names of functions besides Go's
-    ActionParser(List<String> words, Set<String> added) {
-        this.added = added;
-        this.words = words;
+    /// @param customFunctions names of functions besides Go's
+    ActionParser(List<String> tokens, Set<String> customFunctions) {
+        this.customFunctions = customFunctions;
+        this.tokens = tokens;
     }
 
     void expectEnd() {
-        if (at < words.size()) {
-            throw TemplateFailure.syntaxError("unexpected \"" + words.get(at) + "\" in command");
+        if (position < tokens.size()) {
+            throw TemplateFailure.syntaxError("unexpected \"" + tokens.get(position) + "\" in command");
         }
     }
 
     Pipeline parsePipeline() {
         var variables = new ArrayList<String>();
-        int start = at;
+        int start = position;
         boolean declares = false;
         boolean assigns = false;
         while (peek().startsWith("$")) {
@@ -38,18 +38,18 @@ final class ActionParser {
             if (next.equals(":=") || next.equals("=")) {
                 declares = next.equals(":=");
                 assigns = true;
-                at++;
+                position++;
                 break;
             }
             if (!next.equals(",")) {
                 break;
             }
-            at++;
+            position++;
             skipBlank();
         }
         if (!assigns) {
             variables.clear();
-            at = start;
+            position = start;
         }
         return new Pipeline(List.copyOf(variables), declares, parseCalls());
     }
@@ -59,7 +59,7 @@ final class ActionParser {
         while (true) {
             var operands = new ArrayList<Operand>();
             skipBlank();
-            while (at < words.size() && !peek().equals("|") && !peek().equals(")")) {
+            while (position < tokens.size() && !peek().equals("|") && !peek().equals(")")) {
                 operands.add(parseOperand());
                 skipBlank();
             }
@@ -70,7 +70,7 @@ final class ActionParser {
             if (!peek().equals("|")) {
                 return List.copyOf(calls);
             }
-            at++;
+            position++;
         }
     }
 
@@ -84,14 +84,14 @@ final class ActionParser {
             if (!peek().equals(")")) {
                 throw TemplateFailure.syntaxError("unclosed left paren");
             }
-            at++;
+            position++;
             return new Operand.Nested(inside, parseFieldChain());
         }
         if (first == '.') {
             if (word.length() == 1) {
                 return new Operand.Dot();
             }
-            at--;
+            position--;
             return new Operand.Field(parseFieldChain());
         }
         if (first == '$') {
@@ -114,7 +114,7 @@ final class ActionParser {
             case "false" -> new Operand.Literal(false);
             case "nil" -> new Operand.Literal(null);
             default -> {
-                if (!Functions.isBuiltIn(word) && !added.contains(word)) {
+                if (!Functions.isBuiltIn(word) && !customFunctions.contains(word)) {
                     throw TemplateFailure.syntaxError("function \"" + word + "\" not defined");
                 }
                 yield new Operand.FunctionName(word);
@@ -142,16 +142,16 @@ final class ActionParser {
     }
 
     private String peek() {
-        return at < words.size() ? words.get(at) : "";
+        return position < tokens.size() ? tokens.get(position) : "";
     }
 
     private String take() {
-        return words.get(at++);
+        return tokens.get(position++);
     }
 
     private void skipBlank() {
         if (peek().equals(" ")) {
-            at++;
+            position++;
         }
     }
 

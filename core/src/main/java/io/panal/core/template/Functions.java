@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Go's own functions, and checks of arguments for those that callers add.
 public final class Functions {
-    private static final List<String> KNOWN = List.of(
+    private static final List<String> BUILT_IN_NAMES = List.of(
             "and or not eq ne lt le gt ge len index slice print printf println html js urlquery".split(" ", -1));
 
     private Functions() {}
 
     static boolean isBuiltIn(String name) {
-        return KNOWN.contains(name);
+        return BUILT_IN_NAMES.contains(name);
     }
 
     static @Nullable Object call(String name, List<@Nullable Object> arguments) {
@@ -37,19 +37,19 @@ public final class Functions {
 
     private static String urlQueryEscape(String text) {
         var out = new StringBuilder();
-        for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
-            if (each > 0 && (Character.isLetterOrDigit(each) || "-_.~".indexOf(each) >= 0)) {
-                out.append((char) each);
+        for (byte octet : text.getBytes(StandardCharsets.UTF_8)) {
+            if (octet > 0 && (Character.isLetterOrDigit(octet) || "-_.~".indexOf(octet) >= 0)) {
+                out.append((char) octet);
             } else {
-                out.append(each == ' ' ? "+" : "%%%02X".formatted(each));
+                out.append(octet == ' ' ? "+" : "%%%02X".formatted(octet));
             }
         }
         return out.toString();
     }
 
-    private static @Nullable Object evaluateAndOr(boolean all, List<@Nullable Object> arguments) {
+    private static @Nullable Object evaluateAndOr(boolean isAnd, List<@Nullable Object> arguments) {
         for (Object argument : arguments) {
-            if (GoText.isTrue(argument) != all) {
+            if (GoText.isTrue(argument) != isAnd) {
                 return argument;
             }
         }

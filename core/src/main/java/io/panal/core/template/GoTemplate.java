@@ -13,30 +13,30 @@ public final class GoTemplate {
     private final String text;
     private final List<TemplatePart> parts;
     private final Map<String, List<TemplatePart>> definitions;
-    private final Map<String, TemplateFunction> added;
+    private final Map<String, TemplateFunction> customFunctions;
 
-    private GoTemplate(String text, Map<String, TemplateFunction> added) {
-        var parser = new Parser(text, added.keySet());
+    private GoTemplate(String text, Map<String, TemplateFunction> customFunctions) {
+        var parser = new Parser(text, customFunctions.keySet());
         this.text = text;
         this.parts = parser.parse();
         this.definitions = parser.definitions();
-        this.added = added;
+        this.customFunctions = customFunctions;
     }
 
-    /// @param added further functions, which replace Go's of the same names
+    /// @param customFunctions further functions, which replace Go's of the same names
     /// @throws TemplateFailure with Go's message if the template is invalid
-    public static GoTemplate parse(String text, Map<String, TemplateFunction> added) {
-        return new GoTemplate(text, added);
+    public static GoTemplate parse(String text, Map<String, TemplateFunction> customFunctions) {
+        return new GoTemplate(text, customFunctions);
     }
 
     /// Renders a template that a client has sent, with limited time and memory. A missing key is an error.
     ///
     /// @return empty if the template is invalid, does not match the data, or needs too much
     public static Optional<String> renderUntrusted(
-            String text, Map<String, TemplateFunction> added, Row data, WorkBudget budget) {
+            String text, Map<String, TemplateFunction> customFunctions, Row data, WorkBudget budget) {
         try {
             budget.spend(text.length());
-            return Optional.of(parse(text, added).execute(data, TemplateExecution.Mode.STRICT, budget));
+            return Optional.of(parse(text, customFunctions).execute(data, TemplateExecution.Mode.STRICT, budget));
         } catch (TemplateFailure | IllegalArgumentException | IndexOutOfBoundsException | NoSuchElementException _) {
             // The JDK reports invalid escapes, invalid widths and missing arguments in these ways.
             return Optional.empty();
@@ -53,11 +53,11 @@ public final class GoTemplate {
         return execute(headers, TemplateExecution.Mode.HEADER, new WorkBudget(Long.MAX_VALUE));
     }
 
-    private String execute(@Nullable Object data, TemplateExecution.Mode manner, WorkBudget budget) {
+    private String execute(@Nullable Object data, TemplateExecution.Mode mode, WorkBudget budget) {
         try {
-            return new TemplateExecution(definitions, added, data, manner, budget).render(parts);
-        } catch (TemplateFailure unfit) {
-            throw unfit.isSyntaxError() ? unfit : unfit.withPosition(text);
+            return new TemplateExecution(definitions, customFunctions, data, mode, budget).render(parts);
+        } catch (TemplateFailure failure) {
+            throw failure.isSyntaxError() ? failure : failure.withPosition(text);
         }
     }
 }

@@ -11,19 +11,19 @@ import java.util.Set;
 
 /// Builds a tree from a template's pieces.
 final class Parser {
-    private static final int DEEPEST = 100;
+    private static final int NESTING_DEPTH_MAX = 100;
     private static final Pipeline DOT = new Pipeline(List.of(), false, List.of(new Call(List.of(new Operand.Dot()))));
 
     private final List<Lexer.Piece> pieces;
     private final Map<String, List<TemplatePart>> definitions = new LinkedHashMap<>();
-    private final Set<String> added;
-    private int at;
+    private final Set<String> customFunctions;
+    private int position;
     private int depth;
     private String closedBy = "";
 
-    /// @param added names of functions besides Go's
-    Parser(String template, Set<String> added) {
-        this.added = added;
+    /// @param customFunctions names of functions besides Go's
+    Parser(String template, Set<String> customFunctions) {
+        this.customFunctions = customFunctions;
         this.pieces = Lexer.splitPieces(template);
     }
 
@@ -43,8 +43,8 @@ final class Parser {
     /// The parts up to `end`, `else` or the end of the text; [#closedBy] says which.
     private List<TemplatePart> parseBlock() {
         var parts = new ArrayList<TemplatePart>();
-        while (at < pieces.size()) {
-            Lexer.Piece piece = pieces.get(at++);
+        while (position < pieces.size()) {
+            Lexer.Piece piece = pieces.get(position++);
             if (!piece.action()) {
                 parts.add(new TemplatePart.Text(piece.text()));
                 continue;
@@ -64,8 +64,8 @@ final class Parser {
 
     /// Keeps a template from using up the stack.
     static void checkDepth(int depth) {
-        if (depth > DEEPEST) {
-            throw TemplateFailure.syntaxError("nested more than " + DEEPEST + " times");
+        if (depth > NESTING_DEPTH_MAX) {
+            throw TemplateFailure.syntaxError("nested more than " + NESTING_DEPTH_MAX + " times");
         }
     }
 
@@ -101,10 +101,10 @@ final class Parser {
         return new TemplatePart.Invoke(name, data.isEmpty() ? DOT : parsePipeline(data));
     }
 
-    private List<TemplatePart> parseBlockUntilEnd(String what) {
+    private List<TemplatePart> parseBlockUntilEnd(String keyword) {
         List<TemplatePart> parts = parseBlock();
         if (!closedBy.equals("end")) {
-            throw TemplateFailure.syntaxError(closedBy.isEmpty() ? "unexpected EOF" : "unexpected {{else}} in " + what);
+            throw TemplateFailure.syntaxError(closedBy.isEmpty() ? "unexpected EOF" : "unexpected {{else}} in " + keyword);
         }
         closedBy = "";
         return parts;
@@ -140,7 +140,7 @@ final class Parser {
     }
 
     private Pipeline parsePipeline(String text) {
-        var words = new ActionParser(Lexer.tokenize(text.strip()), added);
+        var words = new ActionParser(Lexer.tokenize(text.strip()), customFunctions);
         Pipeline pipeline = words.parsePipeline();
         words.expectEnd();
         return pipeline;

@@ -14,7 +14,7 @@ final class Printf {
     private final String format;
     private final List<@Nullable Object> arguments;
     private final StringBuilder out = new StringBuilder();
-    private int next;
+    private int nextArgument;
 
     private Printf(String format, List<@Nullable Object> arguments) {
         this.format = format;
@@ -29,14 +29,14 @@ final class Printf {
     ///
     /// @param verb what follows a `%`
     static long maxPadding(String verb) {
-        long sum = 0;
+        long total = 0;
         long number = 0;
         for (int i = 0; i < verb.length() && "-+ #0123456789.".indexOf(verb.charAt(i)) >= 0; i++) {
             int digit = Character.digit(verb.charAt(i), 10);
             number = digit < 0 ? 0 : Math.min(Integer.MAX_VALUE, number * 10 + digit);
-            sum += number;
+            total += number;
         }
-        return sum;
+        return total;
     }
 
     private static String quote(String text) {
@@ -73,11 +73,11 @@ final class Printf {
             appendVerb(format.substring(i + 1, end), format.charAt(end));
             i = end + 1;
         }
-        if (next < arguments.size()) {
+        if (nextArgument < arguments.size()) {
             out.append("%!(EXTRA ");
-            for (int rest = next; rest < arguments.size(); rest++) {
+            for (int rest = nextArgument; rest < arguments.size(); rest++) {
                 Object value = arguments.get(rest);
-                out.append(rest == next ? "" : ", ")
+                out.append(rest == nextArgument ? "" : ", ")
                         .append(GoText.typeOf(value))
                         .append('=');
                 out.append(GoText.format(value));
@@ -92,11 +92,11 @@ final class Printf {
             out.append('%');
             return;
         }
-        if (next >= arguments.size()) {
+        if (nextArgument >= arguments.size()) {
             out.append("%!").append(verb).append("(MISSING)");
             return;
         }
-        Object value = arguments.get(next++);
+        Object value = arguments.get(nextArgument++);
         int dot = flags.indexOf('.');
         int precision = dot < 0 ? -1 : parseIntOrZero(flags.substring(dot + 1));
         String text = formatValue(value, verb, precision, flags);

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 /// Avoid a switch over types here: the first one takes as long as the rest of a short command.
 final class TemplateExecution {
 
-    private static final long STEP = 32;
+    private static final long STEP_COST = 32;
 
     private final StringBuilder out = new StringBuilder();
     private final Map<String, List<TemplatePart>> definitions;
-    private final Map<String, TemplateFunction> added;
-    private final Mode manner;
+    private final Map<String, TemplateFunction> customFunctions;
+    private final Mode mode;
     private Map<String, @Nullable Object> variables = new TreeMap<>();
     private final WorkBudget budget;
     private int depth;
@@ -35,14 +35,14 @@ final class TemplateExecution {
 
     TemplateExecution(
             Map<String, List<TemplatePart>> definitions,
-            Map<String, TemplateFunction> added,
+            Map<String, TemplateFunction> customFunctions,
             @Nullable Object data,
-            Mode manner,
+            Mode mode,
             WorkBudget budget) {
         this.budget = budget;
         this.definitions = definitions;
-        this.added = added;
-        this.manner = manner;
+        this.customFunctions = customFunctions;
+        this.mode = mode;
         variables.put("$", data);
     }
 
@@ -52,20 +52,20 @@ final class TemplateExecution {
 
     @Nullable
     Object callFunction(String name, List<@Nullable Object> arguments) {
-        if (manner == Mode.STRICT) {
+        if (mode == Mode.STRICT) {
             charge(name, arguments);
         }
-        TemplateFunction custom = added.get(name);
+        TemplateFunction custom = customFunctions.get(name);
         if (custom == null) {
             return Functions.call(name, arguments);
         }
-        return manner == Mode.HEADER ? Functions.stringArgument(arguments, arguments.size() - 1) : custom.call(arguments);
+        return mode == Mode.HEADER ? Functions.stringArgument(arguments, arguments.size() - 1) : custom.call(arguments);
     }
 
     /// Pays before a call for the longest text that it can make.
     private void charge(String name, List<@Nullable Object> arguments) {
         for (Object argument : arguments) {
-            spend(name.equals("index") ? STEP : STEP + GoText.format(argument).length());
+            spend(name.equals("index") ? STEP_COST : STEP_COST + GoText.format(argument).length());
         }
         if (name.equals("join")) {
             spend((long) arguments.size() * Functions.stringArgument(arguments, 0).length());
@@ -88,7 +88,7 @@ final class TemplateExecution {
 
     ControlFlow executeBlock(List<TemplatePart> parts, @Nullable Object dot) {
         for (TemplatePart part : parts) {
-            spend(STEP);
+            spend(STEP_COST);
             Parser.checkDepth(++depth);
             ControlFlow end = part.run(this, dot);
             depth--;
@@ -114,7 +114,7 @@ final class TemplateExecution {
     ControlFlow executeRange(TemplatePart.Range range, @Nullable Object dot) {
         Object over = evaluate(range.over(), dot);
         long steps = over instanceof Long count ? count : over instanceof Map<?, ?> map ? map.size() : 0;
-        spend(Math.clamp(steps, 0, Integer.MAX_VALUE) * STEP);
+        spend(Math.clamp(steps, 0, Integer.MAX_VALUE) * STEP_COST);
         boolean any = false;
         for (Map.Entry<Object, @Nullable Object> entry : rangeEntries(over).entrySet()) {
             any = true;
@@ -180,7 +180,7 @@ final class TemplateExecution {
     }
 
     private @Nullable Object call(Call call, @Nullable Object dot, List<@Nullable Object> piped) {
-        spend(STEP * call.words().size());
+        spend(STEP_COST * call.words().size());
         Operand first = call.words().getFirst();
         var arguments = new ArrayList<@Nullable Object>();
         for (Operand operand : call.words().subList(1, call.words().size())) {
@@ -209,7 +209,7 @@ final class TemplateExecution {
         for (int i = 0; i < names.size(); i++) {
             boolean last = i == names.size() - 1;
             value = evaluateField(value, names.subList(0, i + 1), last ? arguments : List.of());
-            if (manner == Mode.STRICT && value == Missing.VALUE) {
+            if (mode == Mode.STRICT && value == Missing.VALUE) {
                 throw TemplateFailure.executionError("map has no entry for key \"" + names.get(i) + "\"");
             }
         }

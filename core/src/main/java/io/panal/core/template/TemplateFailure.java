@@ -4,12 +4,12 @@ package io.panal.core.template;
 public final class TemplateFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final boolean reading;
+    private final boolean isSyntaxError;
     private final String expression;
 
-    private TemplateFailure(String message, boolean reading, String expression) {
+    private TemplateFailure(String message, boolean isSyntaxError, String expression) {
         super(message, null, false, false);
-        this.reading = reading;
+        this.isSyntaxError = isSyntaxError;
         this.expression = expression;
     }
 
@@ -37,6 +37,6 @@ public final class TemplateFailure extends RuntimeException {
 
     /// Whether the template itself is invalid, independent of its data.
     public boolean isSyntaxError() {
-        return reading;
+        return isSyntaxError;
     }
 }

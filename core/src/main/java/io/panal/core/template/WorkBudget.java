@@ -2,15 +2,15 @@ package io.panal.core.template;
 
 /// What several templates may read and write together, in characters.
 public final class WorkBudget {
-    private long left;
+    private long remaining;
 
     public WorkBudget(long characters) {
-        left = characters;
+        remaining = characters;
     }
 
     void spend(long work) {
-        left -= work;
-        if (left < 0) {
+        remaining -= work;
+        if (remaining < 0) {
             throw TemplateFailure.executionError("the template needs too much work");
         }
     }

@@ -12,7 +12,7 @@ public final class Durations {
     private static final long SECOND = 1_000_000_000L;
     private static final long HOUR = 3600 * SECOND;
     /// A number and its unit. More digits than these say nothing, and would only take time.
-    private static final Pattern PART =
+    private static final Pattern NUMBER_WITH_UNIT =
             Pattern.compile("([0-9]{1,40}+(?:\\.[0-9]{0,40}+)?|\\.[0-9]{1,40}+)([^0-9.]*+)");
 
     private Durations() {}
@@ -49,7 +49,7 @@ public final class Durations {
             return new Result.Valid(Duration.ZERO);
         }
         BigInteger total = BigInteger.ZERO;
-        Matcher part = PART.matcher(rest);
+        Matcher part = NUMBER_WITH_UNIT.matcher(rest);
         do {
             if (!part.lookingAt()) {
                 return new Result.Invalid("invalid duration");

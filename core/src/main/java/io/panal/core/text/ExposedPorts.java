@@ -49,9 +49,9 @@ public final class ExposedPorts {
     /// Each port that an image or its container exposes, once, as `number/protocol`.
     ///
     /// A text that names no port is left out, because Docker starts such a container too.
-    public static List<String> expandAll(Collection<String> ofImage, Collection<String> ofContainer) {
+    public static List<String> expandAll(Collection<String> imagePorts, Collection<String> containerPorts) {
         Map<String, BitSet> exposed = new TreeMap<>();
-        Stream.concat(ofImage.stream(), ofContainer.stream())
+        Stream.concat(imagePorts.stream(), containerPorts.stream())
                 .filter(port -> PROTOCOLS.contains(protocol(port)))
                 .forEach(port -> range(port)
                         .ifPresent(range -> exposed.computeIfAbsent(protocol(port), _ -> new BitSet())

@@ -12,7 +12,7 @@ import java.util.function.IntPredicate;
 /// for some patterns.
 public final class Glob {
     /// Each character becomes objects.
-    private static final int LONGEST_PATTERN = 1 << 16;
+    private static final int PATTERN_CHARACTERS_MAX = 1 << 16;
 
     private final List<Part> parts;
 
@@ -52,8 +52,8 @@ public final class Glob {
     }
 
     private static int[] toCodePoints(String pattern) throws Malformed {
-        if (pattern.length() > LONGEST_PATTERN) {
-            throw new Malformed("a pattern is too long: more than %d characters".formatted(LONGEST_PATTERN));
+        if (pattern.length() > PATTERN_CHARACTERS_MAX) {
+            throw new Malformed("a pattern is too long: more than %d characters".formatted(PATTERN_CHARACTERS_MAX));
         }
         return pattern.codePoints().toArray();
     }
@@ -178,9 +178,9 @@ public final class Glob {
     }
 
     /// @param next receives the parts that may follow the character
-    private void step(BitSet now, int letter, BitSet next) {
+    private void step(BitSet current, int letter, BitSet next) {
         next.clear();
-        for (int i = now.nextSetBit(0); i >= 0 && i < parts.size(); i = now.nextSetBit(i + 1)) {
+        for (int i = current.nextSetBit(0); i >= 0 && i < parts.size(); i = current.nextSetBit(i + 1)) {
             switch (parts.get(i)) {
                 case Part.One(IntPredicate fits) when fits.test(letter) -> next.set(i + 1);
                 case Part.Many(IntPredicate fits) when fits.test(letter) -> next.set(i);
@@ -272,12 +272,12 @@ public final class Glob {
     }
 
     /// Replaces the first match, or all of them. Not for paths.
-    public String replace(String value, String by, boolean isAll) {
+    public String replace(String value, String replacement, boolean isAll) {
         int[] letters = value.codePoints().toArray();
         StringBuilder text = new StringBuilder();
         int done = 0;
         for (Span span : findMatches(letters, isAll)) {
-            text.append(new String(letters, done, span.start() - done)).append(by);
+            text.append(new String(letters, done, span.start() - done)).append(replacement);
             done = span.end();
         }
         return text.append(new String(letters, done, letters.length - done)).toString();

@@ -7,14 +7,14 @@ public final class Printable {
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
     private static final Pattern CONTROLS_AND_BREAKS = Pattern.compile("\\p{Cc}+");
     /// The second form is a password with a slash that nobody has escaped.
-    private static final Pattern LOGIN =
+    private static final Pattern URL_CREDENTIALS =
             Pattern.compile("://(?!git@)(?:[^/\\s]*|[^/\\s:]*:(?!\\d+/)[^\\s:]*)@(?!sha256:)");
 
     private Printable() {}
 
     /// Hides the password of each URL, and its user, which may be a token.
     public static String withoutLogins(String text) {
-        return LOGIN.matcher(text).replaceAll("://xxxxx@");
+        return URL_CREDENTIALS.matcher(text).replaceAll("://xxxxx@");
     }
 
     /// Keeps line feeds and tabs, and shows the other control characters as `?`.

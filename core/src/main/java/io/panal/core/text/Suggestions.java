@@ -24,13 +24,13 @@ public final class Suggestions {
     }
 
     /// A mistake is a letter that is wrong, missing, added, or swapped with the next one.
-    public static Optional<String> nearest(String word, Collection<String> known, int mostMistakes) {
+    public static Optional<String> nearest(String word, Collection<String> known, int distanceMax) {
         Optional<String> nearest = Optional.empty();
-        int least = mostMistakes + 1;
-        for (String each : known) {
-            if (Math.abs(each.length() - word.length()) < least) {
-                int mistakes = editDistance(word.toLowerCase(Locale.ROOT), each.toLowerCase(Locale.ROOT));
-                nearest = mistakes < least ? Optional.of(each) : nearest;
+        int least = distanceMax + 1;
+        for (String candidate : known) {
+            if (Math.abs(candidate.length() - word.length()) < least) {
+                int mistakes = editDistance(word.toLowerCase(Locale.ROOT), candidate.toLowerCase(Locale.ROOT));
+                nearest = mistakes < least ? Optional.of(candidate) : nearest;
                 least = Math.min(least, mistakes);
             }
         }

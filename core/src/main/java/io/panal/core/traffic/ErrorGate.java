@@ -26,10 +26,10 @@ public final class ErrorGate {
     private static final Duration MONITOR_MIN = Duration.ofSeconds(30);
     private static final Duration DELAY_MIN = Duration.ofSeconds(20);
     /// More than lies between two reports of a node, so that one burst decides nothing.
-    private static final Duration LASTING = Duration.ofSeconds(8);
+    private static final Duration ERROR_DURATION_MIN = Duration.ofSeconds(8);
 
     private static final double HALF_LIFE_MILLIS = 20_000;
-    private static final int EVIDENCE_MIN = 5;
+    private static final int SAMPLE_SIZE_MIN = 5;
 
     /// Kept for every routed service, because the label may come with the update, and the old task may stop first.
     private final Map<Id<Service>, Baseline> baselines = new TreeMap<>();
@@ -48,33 +48,33 @@ public final class ErrorGate {
     /// The answers of one update's new tasks, by the node whose proxy has seen them.
     private static final class Trial {
         final Instant startedAt;
-        final Map<Id<Node>, RequestCounts> seen = new TreeMap<>();
-        Optional<Instant> firstBad = Optional.empty();
+        final Map<Id<Node>, RequestCounts> countsByNode = new TreeMap<>();
+        Optional<Instant> firstExcessAt = Optional.empty();
         Optional<String> failure = Optional.empty();
 
         Trial(Instant startedAt) {
             this.startedAt = startedAt;
         }
 
-        RequestCounts totalForNodes(Predicate<Id<Node>> isWitness) {
-            return seen.entrySet().stream()
-                    .filter(entry -> isWitness.test(entry.getKey()))
+        RequestCounts totalForNodes(Predicate<Id<Node>> isIncluded) {
+            return countsByNode.entrySet().stream()
+                    .filter(entry -> isIncluded.test(entry.getKey()))
                     .map(Map.Entry::getValue)
                     .reduce(RequestCounts.NONE, RequestCounts::plus);
         }
     }
 
     /// Gives an update with the label the time to be judged, between its steps and after the last.
-    public static UpdateConfig withMinimumMonitorTime(UpdateConfig given, Service service, View view) {
+    public static UpdateConfig withMinimumMonitorTime(UpdateConfig config, Service service, View view) {
         if (service.spec().settings().find(Label.UPDATE_MAX_5XX).isEmpty()
                 || Routes.of(service.spec(), view).isEmpty()) {
-            return given;
+            return config;
         }
-        return given.withTimes(atLeast(DELAY_MIN, given.delay()), atLeast(MONITOR_MIN, given.monitor()));
+        return config.withTimes(atLeast(DELAY_MIN, config.delay()), atLeast(MONITOR_MIN, config.monitor()));
     }
 
-    private static Duration atLeast(Duration least, Optional<Duration> given) {
-        return given.filter(time -> time.compareTo(least) > 0).orElse(least);
+    private static Duration atLeast(Duration minimum, Optional<Duration> configured) {
+        return configured.filter(time -> time.compareTo(minimum) > 0).orElse(minimum);
     }
 
     /// Why the service's update has failed; continues "due to".
@@ -122,7 +122,7 @@ public final class ErrorGate {
             Trial trial = trialOf(service)
                     .orElseGet(() -> new Trial(updatingSince(service).orElseThrow()));
             trials.put(service.id(), trial);
-            trial.seen.merge(node, entry.getValue(), RequestCounts::plus);
+            trial.countsByNode.merge(node, entry.getValue(), RequestCounts::plus);
             if (trial.failure.isEmpty() && exceedsErrorLimit(entry.getValue(), service)) {
                 failIfErrorsPersist(trial, service, view, now);
                 trial.failure.ifPresent(_ -> failed.add(service.id()));
@@ -138,11 +138,11 @@ public final class ErrorGate {
     }
 
     private void failIfErrorsPersist(Trial trial, Service service, View view, Instant now) {
-        Instant firstBad = trial.firstBad.orElse(now);
-        trial.firstBad = Optional.of(firstBad);
+        Instant firstBad = trial.firstExcessAt.orElse(now);
+        trial.firstExcessAt = Optional.of(firstBad);
         RequestCounts all = trial.totalForNodes(_ -> true);
-        if (!firstBad.plus(LASTING).isAfter(now)
-                && all.errors() >= EVIDENCE_MIN
+        if (!firstBad.plus(ERROR_DURATION_MIN).isAfter(now)
+                && all.errors() >= SAMPLE_SIZE_MIN
                 && exceedsErrorLimit(all, service)
                 && !isContradicted(trial, service, view)) {
             trial.failure = Optional.of("5xx from the new tasks for %d of %d requests, and from the old ones for %d%%"
@@ -152,16 +152,16 @@ public final class ErrorGate {
 
     /// One worker's proxy may get all requests. But if it does not run the service, other nodes overrule it.
     private boolean isContradicted(Trial trial, Service service, View view) {
-        Id<Node> accuser = Collections.max(
-                        trial.seen.entrySet(),
+        Id<Node> topReporter = Collections.max(
+                        trial.countsByNode.entrySet(),
                         Comparator.comparingLong(entry -> entry.getValue().errors()))
                 .getKey();
-        RequestCounts others = trial.totalForNodes(node -> !node.equals(accuser));
-        return others.requests() >= EVIDENCE_MIN
+        RequestCounts others = trial.totalForNodes(node -> !node.equals(topReporter));
+        return others.requests() >= SAMPLE_SIZE_MIN
                 && !exceedsErrorLimit(others, service)
-                && view.managers().stream().noneMatch(manager -> manager.id().equals(accuser))
+                && view.managers().stream().noneMatch(manager -> manager.id().equals(topReporter))
                 && view.tasksOf(service.id()).stream()
-                        .noneMatch(task -> task.isLive() && task.nodeId().equals(Optional.of(accuser)));
+                        .noneMatch(task -> task.isLive() && task.nodeId().equals(Optional.of(topReporter)));
     }
 
     /// The more the old tasks failed, the more two samples differ by chance.

@@ -23,25 +23,25 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
     static final RouteHistory NONE = new RouteHistory(RequestCounts.NONE, List.of(), List.of(), Optional.empty());
 
     private static final int STEP_SECONDS = 15;
-    private static final int STEPS = 240;
+    private static final int STEPS_KEPT = 240;
 
-    private static final int TICKS = 12;
+    private static final int TICKS_KEPT = 12;
     private static final int BAD_TICKS_MIN = 5;
     private static final int TICKS_OF_RECOVERY = 5;
-    private static final Duration LASTING = Duration.ofSeconds(25);
+    private static final Duration FAILURE_DURATION_MIN = Duration.ofSeconds(25);
     private static final Duration RETENTION = Duration.ofMinutes(5);
     /// From a request's end until its tick.
     private static final Duration REPORT_DELAY = Duration.ofSeconds(10);
     /// A monitor that asks once a minute keeps a failure open.
     private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(75);
 
-    private static final int FAILED_MIN = 10;
+    private static final int FAILED_REQUESTS_MIN = 10;
     private static final double BAD_SHARE = 0.1;
     private static final double CRITICAL_SHARE = 0.5;
     /// Some clients always leave, and many leave a long poll.
-    private static final double USUAL_TIMEOUTS = 0.25;
+    private static final double TOLERATED_TIMEOUT_SHARE = 0.25;
 
-    private static final double USUAL_TIMEOUTS_OF_POLLS = 0.9;
+    private static final double TOLERATED_LONG_POLL_TIMEOUT_SHARE = 0.9;
 
     public record Sample(Instant at, RequestCounts counts) {}
 
@@ -63,10 +63,10 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
         if (counts.requests() == 0) {
             return this;
         }
-        List<Sample> steps = samplesSince(now.minusSeconds((long) STEPS * STEP_SECONDS), hour);
+        List<Sample> steps = samplesSince(now.minusSeconds((long) STEPS_KEPT * STEP_SECONDS), hour);
         boolean isSameStep = !steps.isEmpty() && stepIndex(steps.getLast().at()) == stepIndex(now);
         steps.add(new Sample(now, isSameStep ? steps.removeLast().counts().plus(counts) : counts));
-        List<Sample> ticks = samplesSince(now.minus(RETENTION), last(TICKS - 1, recent));
+        List<Sample> ticks = samplesSince(now.minus(RETENTION), last(TICKS_KEPT - 1, recent));
         ticks.add(new Sample(now, counts));
         return new RouteHistory(total.plus(counts), steps, ticks, failure).evaluateFailure(now);
     }
@@ -95,32 +95,32 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
 
     /// A failure ends, or becomes less severe, only at half the share at which it began, so that it does not flap.
     private RouteHistory evaluateFailure(Instant now) {
-        double usual = totalOf(samplesSince(now.minus(RETENTION), hour)).slow() > 0 ? USUAL_TIMEOUTS_OF_POLLS : USUAL_TIMEOUTS;
+        double toleratedTimeouts = totalOf(samplesSince(now.minus(RETENTION), hour)).slow() > 0 ? TOLERATED_LONG_POLL_TIMEOUT_SHARE : TOLERATED_TIMEOUT_SHARE;
         RequestCounts latest = totalOf(last(TICKS_OF_RECOVERY, recent));
-        if (failure.isPresent() && failedShare(latest, usual / 2) < BAD_SHARE / 2) {
+        if (failure.isPresent() && failedShare(latest, toleratedTimeouts / 2) < BAD_SHARE / 2) {
             return withoutFailure();
         }
         List<Sample> bad = recent.stream()
-                .filter(tick -> failedShare(tick.counts(), usual) >= BAD_SHARE)
+                .filter(tick -> failedShare(tick.counts(), toleratedTimeouts) >= BAD_SHARE)
                 .toList();
         if (!bad.contains(recent.getLast())) {
             return this;
         }
         Instant since = failure.map(Failure::since).orElse(bad.getFirst().at());
         RequestCounts counts = totalOf(samplesSince(since, recent));
-        double share = Math.max(failedShare(counts, usual), failedShare(latest, usual));
+        double share = Math.max(failedShare(counts, toleratedTimeouts), failedShare(latest, toleratedTimeouts));
         boolean isCritical =
                 share >= CRITICAL_SHARE / (failure.filter(Failure::isCritical).isPresent() ? 2 : 1);
-        boolean isLasting = bad.size() >= BAD_TICKS_MIN && !since.plus(LASTING).isAfter(now);
-        boolean isMany = isCritical || (share >= BAD_SHARE && counts.errors() + counts.timeouts() >= FAILED_MIN);
+        boolean isLasting = bad.size() >= BAD_TICKS_MIN && !since.plus(FAILURE_DURATION_MIN).isAfter(now);
+        boolean isMany = isCritical || (share >= BAD_SHARE && counts.errors() + counts.timeouts() >= FAILED_REQUESTS_MIN);
         return failure.isPresent() || (isLasting && isMany)
                 ? new RouteHistory(total, hour, recent, Optional.of(new Failure(since, now, counts, isCritical)))
                 : this;
     }
 
-    private static double failedShare(RequestCounts counts, double usualTimeouts) {
+    private static double failedShare(RequestCounts counts, double toleratedTimeouts) {
         double timeouts = counts.share(counts.timeouts());
-        return counts.share(counts.errors()) + (timeouts >= usualTimeouts ? timeouts : 0);
+        return counts.share(counts.errors()) + (timeouts >= toleratedTimeouts ? timeouts : 0);
     }
 
     /// The last five minutes.
@@ -133,7 +133,7 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
         NavigableMap<Long, RequestCounts> known = new TreeMap<>();
         hour.forEach(sample -> known.put(stepIndex(sample.at()), sample.counts()));
         long end = stepIndex(now);
-        return LongStream.range(known.isEmpty() ? end : Math.max(known.firstKey(), end - STEPS), end)
+        return LongStream.range(known.isEmpty() ? end : Math.max(known.firstKey(), end - STEPS_KEPT), end)
                 .mapToObj(step -> known.getOrDefault(step, RequestCounts.NONE))
                 .toList();
     }

@@ -29,7 +29,7 @@ public final class RouteTraffic {
 
     public record Key(Id<Service> service, String name) {}
 
-    private final Map<Key, RequestCounts> heard = new LinkedHashMap<>();
+    private final Map<Key, RequestCounts> countsSinceTick = new LinkedHashMap<>();
     /// The route with the oldest request comes first.
     private final SequencedMap<Key, RouteHistory> histories = new LinkedHashMap<>();
 
@@ -40,7 +40,7 @@ public final class RouteTraffic {
         for (TrafficReport.OfRoute route : report.routes()) {
             var key = new Key(route.service(), route.name());
             if (histories.containsKey(key) || exists.test(key)) {
-                heard.merge(key, route.counts(), RequestCounts::plus);
+                countsSinceTick.merge(key, route.counts(), RequestCounts::plus);
                 tickAt = tickAt.or(() -> Optional.of(now));
             }
         }
@@ -69,7 +69,7 @@ public final class RouteTraffic {
         if (tickAt.isEmpty() || tickAt.get().isAfter(now)) {
             return Optional.empty();
         }
-        heard.keySet().forEach(key -> histories.putLast(key, histories.getOrDefault(key, RouteHistory.NONE)));
+        countsSinceTick.keySet().forEach(key -> histories.putLast(key, histories.getOrDefault(key, RouteHistory.NONE)));
         histories.keySet().removeIf(routeExistsIn(view).negate());
         while (histories.size() > ROUTES_MAX) {
             histories.pollFirstEntry();
@@ -77,14 +77,14 @@ public final class RouteTraffic {
         histories.replaceAll((key, history) -> {
             Service service = view.services().require(key.service());
             RouteHistory next =
-                    history.sinceCurrentTasksStarted(service, view).withTick(heard.getOrDefault(key, RequestCounts.NONE), now);
+                    history.sinceCurrentTasksStarted(service, view).withTick(countsSinceTick.getOrDefault(key, RequestCounts.NONE), now);
             return isStopped(service) ? next.withoutFailure() : next;
         });
-        boolean goesOn = !heard.isEmpty()
+        boolean goesOn = !countsSinceTick.isEmpty()
                 || histories.values().stream()
                         .anyMatch(history -> history.failure().isPresent());
         tickAt = goesOn ? Optional.of(now.plus(TICK)) : Optional.empty();
-        heard.clear();
+        countsSinceTick.clear();
         return Optional.of(Collections.unmodifiableMap(new LinkedHashMap<>(histories)));
     }
 

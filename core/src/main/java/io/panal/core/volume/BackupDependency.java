@@ -30,15 +30,15 @@ public enum BackupDependency {
     private static final Pattern REMOTE = Pattern.compile(
             "(?:s3|sftp|rest):(?:https?:)?(?://)?(?:[^/]*@)?(?<host>\\[[^\\]]+]|[^:/]+)(?::(?<port>[0-9]{1,5})(?=/|$))?");
 
-    private final String predicate;
+    private final String description;
 
-    BackupDependency(String predicate) {
-        this.predicate = predicate;
+    BackupDependency(String description) {
+        this.description = description;
     }
 
     /// Returns the words that continue "its backup ...".
     public String description() {
-        return predicate;
+        return description;
     }
 
     /// Returns the dependency of the repository that the volume's label names; empty if the state shows none.
@@ -64,7 +64,7 @@ public enum BackupDependency {
                 .flatMap(view.nodes()::find)
                 .filter(node -> node.status().state() == Node.State.READY)
                 .isPresent();
-        return isOwnerUp ? Optional.empty() : of(volume, view).map(dependency -> "its backup " + dependency.predicate);
+        return isOwnerUp ? Optional.empty() : of(volume, view).map(dependency -> "its backup " + dependency.description);
     }
 
     private static int defaultPort(String location) {

@@ -81,7 +81,7 @@ public final class RollbackChecks {
             warnings.add("the rollback ends the standby of service %s: its earlier volumes lack the label %s"
                     .formatted(service.spec().name(), Label.VOLUME_STANDBY));
         } else if (staysMounted && previous.hasAutomaticFailover() && !next.hasAutomaticFailover()) {
-            warnings.add(describeEnd("the automatic failover", volume, Label.VOLUME_TAKEOVER));
+            warnings.add(describeEnd("the automatic failover", volume, Label.VOLUME_FAILOVER));
         }
         boolean losesSchedule =
                 previous.schedule().isPresent() && next.schedule().isEmpty();

@@ -57,7 +57,7 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                 .filter(other -> other.owner().equals(volume.owner()))
                 .toList();
         return volumes.stream()
-                .flatMap(each -> VolumeSettings.of(each).standbyInterval().stream())
+                .flatMap(member -> VolumeSettings.of(member).standbyInterval().stream())
                 .min(Comparator.naturalOrder())
                 .map(interval -> new StandbyGroup(group, volumes, interval));
     }
@@ -171,7 +171,7 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
     /// Returns the longest period whose writes an automatic failover may discard.
     public Duration acceptedLoss() {
         return volumes.stream()
-                .flatMap(volume -> VolumeSettings.of(volume).settings().find(Label.VOLUME_TAKEOVER_LOSS).stream())
+                .flatMap(volume -> VolumeSettings.of(volume).settings().find(Label.VOLUME_FAILOVER_LOSS).stream())
                 .min(Comparator.naturalOrder())
                 .orElse(Collections.max(List.of(interval.multipliedBy(5), LEAST_DEFAULT_LOSS)));
     }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public final class StateBackupSchedule {
     private static final Duration RETRY_DELAY = Duration.ofMinutes(5);
     /// A time so far ahead is from a wrong clock, and must not hold the schedule.
-    private static final Duration CLOCK_CORRECTION = Duration.ofHours(3);
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofHours(3);
 
     private StateBackupSchedule() {}
 
@@ -30,7 +30,7 @@ public final class StateBackupSchedule {
         }
         Cluster cluster = view.cluster().orElseThrow();
         Optional<SwarmBackupState.Attempt> last = cluster.backups().last();
-        if (last.isEmpty() || last.get().startedAt().isAfter(now.plus(CLOCK_CORRECTION))) {
+        if (last.isEmpty() || last.get().startedAt().isAfter(now.plus(CLOCK_SKEW_MAX))) {
             return Stream.of(cluster.meta().updatedAt(), now).min(Comparator.naturalOrder());
         }
         Instant startedAt = last.get().startedAt();

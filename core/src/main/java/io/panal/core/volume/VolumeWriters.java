@@ -39,19 +39,19 @@ public final class VolumeWriters {
     /// The service as a request leaves it, with the services that it may share volumes with.
     ///
     /// @param view before the request
-    public static Service applyDeployment(Service next, Deployment asked, View view) {
-        Set<String> companions = new TreeSet<>(asked.companions());
-        Set<String> neighbours = new TreeSet<>(asked.neighbours());
+    public static Service applyDeployment(Service next, Deployment requestedDeployment, View view) {
+        Set<String> companions = new TreeSet<>(requestedDeployment.companions());
+        Set<String> neighbours = new TreeSet<>(requestedDeployment.neighbours());
         view.services()
                 .find(next.id())
                 .ifPresent(previous -> servicesSharingVolumes(previous, view)
                         .filter(other -> mayWriteTogether(previous, other) && bothWrite(previous, other))
                         .forEach(other -> companions.add(other.spec().name())));
         servicesSharingVolumes(next, view)
-                .filter(other -> other.deployment().filter(asked::isSameAs).isPresent())
+                .filter(other -> other.deployment().filter(requestedDeployment::isSameAs).isPresent())
                 .forEach(other -> (bothWrite(next, other) ? companions : neighbours)
                         .add(other.spec().name()));
-        return next.withDeployment(asked.withSharers(companions, neighbours));
+        return next.withDeployment(requestedDeployment.withSharers(companions, neighbours));
     }
 
     private static boolean bothWrite(Service one, Service other) {

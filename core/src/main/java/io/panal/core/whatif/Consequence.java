@@ -64,8 +64,8 @@ public record Consequence(
         this(kind, severity, object, effect, "", 0, List.of(), Optional.empty());
     }
 
-    public Consequence withRemedy(String next) {
-        return new Consequence(kind, severity, object, effect, next, tasks, to, dataAgeSeconds);
+    public Consequence withRemedy(String remedy) {
+        return new Consequence(kind, severity, object, effect, remedy, tasks, to, dataAgeSeconds);
     }
 
     Consequence withTasks(int count) {

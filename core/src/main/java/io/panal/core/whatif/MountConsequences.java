@@ -81,7 +81,7 @@ final class MountConsequences {
                 : FenceWarnings.hasSharedOptions(mount);
     }
 
-    private static Optional<Consequence> warning(Kind kind, Service service, String effect, String cure) {
-        return Optional.of(new Consequence(kind, Severity.WARNING, Subject.of(service), effect).withRemedy(cure));
+    private static Optional<Consequence> warning(Kind kind, Service service, String effect, String remedy) {
+        return Optional.of(new Consequence(kind, Severity.WARNING, Subject.of(service), effect).withRemedy(remedy));
     }
 }

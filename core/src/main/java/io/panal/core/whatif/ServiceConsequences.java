@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 final class ServiceConsequences {
     private final Scenario scenario;
     private final Service service;
-    private final List<Consequence> found = new ArrayList<>();
+    private final List<Consequence> consequences = new ArrayList<>();
 
     private ServiceConsequences(Scenario scenario, Service service) {
         this.scenario = scenario;
@@ -94,24 +94,24 @@ final class ServiceConsequences {
             }
         }
         if (!moved.isEmpty()) {
-            found.add(describeMovedTasks(moved).withTasks(moved.size()));
-            found.addAll(MountConsequences.of(service, tasks.getFirst(), scenario));
+            consequences.add(describeMovedTasks(moved).withTasks(moved.size()));
+            consequences.addAll(MountConsequences.of(service, tasks.getFirst(), scenario));
             checkImageAvailability(moved.getFirst());
         }
         if (!waiting.isEmpty()) {
-            found.add(describeWaitingTasks(waiting).withTasks(waiting.size()));
+            consequences.add(describeWaitingTasks(waiting).withTasks(waiting.size()));
         }
         if (!rejected.isEmpty()) {
-            found.add(describeRejectedTasks(rejected).withTasks(rejected.size()));
+            consequences.add(describeRejectedTasks(rejected).withTasks(rejected.size()));
         }
         if (!staying.isEmpty()) {
-            found.add(describeStayingTasks(staying).withTasks(staying.size()));
+            consequences.add(describeStayingTasks(staying).withTasks(staying.size()));
         }
         if (!ended.isEmpty()) {
-            found.add(describeEndedTasks(ended).withTasks(ended.size()));
+            consequences.add(describeEndedTasks(ended).withTasks(ended.size()));
         }
         service.spec().maxUnavailable().ifPresent(this::checkDisruptionBudget);
-        return found;
+        return consequences;
     }
 
     private Consequence consequence(Kind kind, Severity severity, String effect) {
@@ -240,7 +240,7 @@ final class ServiceConsequences {
                 .formatted(missing, members.size(), budget, isFatal ? "; no majority returns" : "");
         boolean isCrowded =
                 scenario.before().loads().taskCount(service.id(), scenario.node().id()) > budget;
-        found.add(consequence(Kind.MEMBERS_LOST, isFatal ? Severity.CRITICAL : Severity.WARNING, effect)
+        consequences.add(consequence(Kind.MEMBERS_LOST, isFatal ? Severity.CRITICAL : Severity.WARNING, effect)
                 .withRemedy((isCrowded
                                 ? "give each member a node of its own: `panal node rebalance %s`"
                                 : "bring the other members back: `panal service why %s`")
@@ -260,7 +260,7 @@ final class ServiceConsequences {
                         .flatMap(revision -> view.tasksFrom(revision.id()).stream())
                         .noneMatch(task -> scenario.isOnSurvivor(task)
                                 && task.pace().runningSince().isPresent())) {
-            found.add(consequence(
+            consequences.add(consequence(
                             Kind.IMAGE_LOST,
                             service.jobStatus().isPresent() ? Severity.WARNING : Severity.CRITICAL,
                             "its image is in the registry on this node, and no other node is known to have it")

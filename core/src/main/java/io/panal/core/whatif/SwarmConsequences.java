@@ -115,7 +115,7 @@ final class SwarmConsequences {
             return Optional.empty();
         }
         var object = new Subject("address", address.address(), address.address());
-        List<String> heirs = AddressCandidates.of(address, scenario.before()).stream()
+        List<String> candidates = AddressCandidates.of(address, scenario.before()).stream()
                 .filter(scenario::isSurvivor)
                 .filter(node -> node.addressReport()
                         .stateOf(address.address())
@@ -124,7 +124,7 @@ final class SwarmConsequences {
                 .map(Node::hostname)
                 .toList();
         return Optional.of(
-                heirs.isEmpty()
+                candidates.isEmpty()
                         ? new Consequence(Kind.ADDRESS_LOST, Severity.CRITICAL, object, "no other node can hold it")
                                 .withRemedy(
                                         "it needs a second active node in its subnet that meets its constraints: see `panal address ls`")
@@ -132,7 +132,7 @@ final class SwarmConsequences {
                                         Kind.ADDRESS_MOVES,
                                         Severity.NOTE,
                                         object,
-                                        "it moves to " + (heirs.size() == 1 ? "" : "one of ") + Problems.summarizeNames(heirs))
-                                .withDestinations(heirs));
+                                        "it moves to " + (candidates.size() == 1 ? "" : "one of ") + Problems.summarizeNames(candidates))
+                                .withDestinations(candidates));
     }
 }

@@ -39,10 +39,10 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                     .filter(standby -> standby.node().equals(scenario.node().id()))
                     .map(_ -> describeStandbyLoss());
         }
-        Optional<String> heir =
+        Optional<String> newOwner =
                 next.owner().filter(owner -> !volume.isOwnedBy(owner)).map(scenario::hostname);
         List<Service> users = VolumeClaims.users(volume.name(), scenario.before());
-        if (heir.isEmpty()
+        if (newOwner.isEmpty()
                 && next.transfer().isEmpty()
                 && volume.standby().isEmpty()
                 && !users.isEmpty()
@@ -53,11 +53,11 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                     "it stays on the node; the other members of its service have their own"));
         }
         if (scenario.isDrain()) {
-            return Optional.of(predictDrain(next, heir));
+            return Optional.of(predictDrain(next, newOwner));
         }
         return Optional.of(StandbyGroup.of(volume, scenario.before())
                 .filter(group -> group.copy().isPresent())
-                .map(group -> predictFailover(group, heir))
+                .map(group -> predictFailover(group, newOwner))
                 .orElseGet(this::predictLossWithoutStandby));
     }
 
@@ -93,14 +93,14 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                 effect + (users.isEmpty() ? "; no service needs it" : ""));
     }
 
-    private Consequence predictDrain(Volume next, Optional<String> heir) {
-        Optional<String> target = heir.or(() -> next.transfer().map(transfer -> scenario.hostname(transfer.target())));
+    private Consequence predictDrain(Volume next, Optional<String> newOwner) {
+        Optional<String> target = newOwner.or(() -> next.transfer().map(transfer -> scenario.hostname(transfer.target())));
         if (target.isPresent()) {
             return consequence(
                             Kind.VOLUME_MOVES,
                             Severity.NOTE,
                             "it moves to %s with all its data%s"
-                                    .formatted(target.get(), heir.isEmpty() ? ", when its task may stop" : ""))
+                                    .formatted(target.get(), newOwner.isEmpty() ? ", when its task may stop" : ""))
                     .withDestinations(List.of(target.get()));
         }
         String move = "`panal volume move %s NODE`".formatted(volume.name());
@@ -111,19 +111,19 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                         .withRemedy("run %s, or give it the label `%s=drain`".formatted(move, Label.VOLUME_MOVE));
     }
 
-    private Consequence predictFailover(StandbyGroup group, Optional<String> heir) {
+    private Consequence predictFailover(StandbyGroup group, Optional<String> newOwner) {
         Duration age = group.lastWriteAt().isPresent()
                 ? group.loss(scenario.now())
                 : age(group.copy().orElseThrow().at());
         String standby = "its standby on "
                 + scenario.hostname(group.standby().orElseThrow().node());
-        if (heir.isPresent()) {
+        if (newOwner.isPresent()) {
             return consequence(
                             Kind.VOLUME_MOVES,
                             Severity.NOTE,
                             "%s takes over by itself, and the changes of the last %s are lost"
                                     .formatted(standby, formatAge(age)))
-                    .withDestinations(List.of(heir.get()))
+                    .withDestinations(List.of(newOwner.get()))
                     .withDataAge(age);
         }
         Optional<String> obstacle =
@@ -141,7 +141,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
             return describeUnavailableVolume(effect + "and waits for a command")
                     .withDataAge(age)
                     .withRemedy("afterwards, %s; with the label `%s=auto` the leader does that"
-                            .formatted(command, Label.VOLUME_TAKEOVER));
+                            .formatted(command, Label.VOLUME_FAILOVER));
         }
         Optional<String> reason =
                 Failovers.obstacleToAuto(group, scenario.after(), scenario.now().plus(Fences.LEASE));

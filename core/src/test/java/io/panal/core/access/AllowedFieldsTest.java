@@ -43,12 +43,12 @@ class AllowedFieldsTest {
     @Test
     void eachFieldIsAllowedOrKnownToBeRefused() {
         assertThat(Stream.of(
-                                forbiddenFields("", ServiceSpec.class, AllowedFields.OF_SERVICE),
-                                forbiddenFields("", ServiceHostOptions.class, AllowedFields.OF_HOST)
+                                forbiddenFields("", ServiceSpec.class, AllowedFields.SERVICE_FIELDS),
+                                forbiddenFields("", ServiceHostOptions.class, AllowedFields.HOST_CONFIG_FIELDS)
                                         .map("host."::concat),
-                                forbiddenFields("", ServiceExtensions.Hooks.class, AllowedFields.OF_HOOKS)
+                                forbiddenFields("", ServiceExtensions.Hooks.class, AllowedFields.HOOK_FIELDS)
                                         .map("hooks."::concat),
-                                forbiddenFields("", Network.NetworkSpec.class, AllowedFields.OF_NETWORK))
+                                forbiddenFields("", Network.NetworkSpec.class, AllowedFields.NETWORK_FIELDS))
                         .flatMap(paths -> paths))
                 .containsExactlyInAnyOrder("""
                         privileges.credentialspec privileges.selinuxcontext privileges.seccomp.profile

@@ -29,9 +29,9 @@ class AgentTest {
     private long generation;
 
     private List<String> deliver(AgentEvent event) {
-        List<String> said = new ArrayList<>();
+        List<String> effects = new ArrayList<>();
         for (AgentEffect effect : agent.on(event, now)) {
-            said.add(
+            effects.add(
                     switch (effect) {
                         case AgentEffect.Connect _ -> "connect";
                         case AgentEffect.Acknowledge(String _, long done) -> "acknowledge " + done;
@@ -51,26 +51,26 @@ class AgentTest {
                                     + reports.getFirst().status().err();
                     });
         }
-        return said.stream().map(String::strip).toList();
+        return effects.stream().map(String::strip).toList();
     }
 
     /// Advances the time, and wakes the agent if it asked for that.
     private List<String> advanceTime(Duration pause) {
         Instant then = now.plus(pause);
-        List<String> said = new ArrayList<>();
+        List<String> effects = new ArrayList<>();
         for (Instant at = agent.wakeAt().orElse(Instant.MAX);
                 !at.isAfter(then);
                 at = agent.wakeAt().orElse(Instant.MAX)) {
             now = at.isAfter(now) ? at : now;
-            said.addAll(deliver(new AgentEvent.Woken()));
+            effects.addAll(deliver(new AgentEvent.Woken()));
         }
         now = then;
-        return said;
+        return effects;
     }
 
     private AgentEvent nextOrders(TaskState... desired) {
         List<Assignment> tasks = new ArrayList<>();
-        for (TaskState each : desired) {
+        for (TaskState desiredState : desired) {
             TaskSpec spec = Codec.JSON.read(
                     "{\"ContainerSpec\":{\"Image\":\"web\",\"StopGracePeriod\":3000000000}}"
                             .getBytes(StandardCharsets.UTF_8),
@@ -78,7 +78,7 @@ class AgentTest {
             tasks.add(new Assignment(
                     TASK,
                     1,
-                    each,
+                    desiredState,
                     new Assignment.ServiceIdentity(new Id<Service>("s1"), "web", Map.of()),
                     spec,
                     List.of(),
@@ -98,7 +98,7 @@ class AgentTest {
                         List.of(),
                         Duration.ofSeconds(5),
                         Node.Role.WORKER,
-                        Assignments.Trust.UNSAID,
+                        Assignments.Trust.UNCHANGED,
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty()));

@@ -26,25 +26,25 @@ class LastOrdersTest {
     private static final TaskSpec SPEC = Codec.JSON.read(
             "{\"ContainerSpec\": {\"Image\": \"web:1\"}}".getBytes(StandardCharsets.UTF_8), TaskSpec.class);
 
-    private final Random chance = new Random(7);
+    private final Random random = new Random(7);
     private final LastOrders manager = new LastOrders();
     private final LastOrders node = new LastOrders();
 
-    private static Downward roundTrip(Downward word) {
-        return Codec.BINARY.read(Codec.BINARY.write(word), Downward.class);
+    private static Downward roundTrip(Downward message) {
+        return Codec.BINARY.read(Codec.BINARY.write(message), Downward.class);
     }
 
-    private Assignments receiveOnNode(Downward word) {
-        return switch (roundTrip(word)) {
+    private Assignments receiveOnNode(Downward message) {
+        return switch (roundTrip(message)) {
             case Downward.Orders whole -> node.decode(whole);
-            case Downward.Changes news -> node.decode(news);
+            case Downward.Changes changes -> node.decode(changes);
             case Downward.Hosted _,
                     Downward.Welcome _,
                     Downward.Released _,
                     Downward.OfLeases _,
                     Downward.Taken _,
                     Downward.Surroundings _,
-                    Downward.OfImages _ -> throw new AssertionError("no orders: " + word);
+                    Downward.OfImages _ -> throw new AssertionError("no orders: " + message);
         };
     }
 
@@ -58,9 +58,9 @@ class LastOrdersTest {
                 List.of(),
                 new NetworkOrders("192.168.0.1", 4789, overlays, randomGuests(), randomNetworks(), randomNames("192.168.0.")),
                 randomNames("manager"),
-                Duration.ofSeconds(1 + chance.nextInt(3)),
-                chance.nextBoolean() ? Node.Role.MANAGER : Node.Role.WORKER,
-                Assignments.Trust.UNSAID,
+                Duration.ofSeconds(1 + random.nextInt(3)),
+                random.nextBoolean() ? Node.Role.MANAGER : Node.Role.WORKER,
+                Assignments.Trust.UNCHANGED,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
@@ -72,7 +72,7 @@ class LastOrdersTest {
                         new Id<>(id),
                         Codec.JSON.read(
                                 "{\"Name\": \"app%d\"}"
-                                        .formatted(chance.nextInt(2))
+                                        .formatted(random.nextInt(2))
                                         .getBytes(StandardCharsets.UTF_8),
                                 Network.NetworkSpec.class)))
                 .toList();
@@ -88,11 +88,11 @@ class LastOrdersTest {
                 .toList();
     }
 
-    private List<String> randomNames(String name) {
+    private List<String> randomNames(String prefix) {
         List<String> names = new ArrayList<>();
         for (int number = 0; number < 8; number++) {
-            if (chance.nextBoolean()) {
-                names.add(name + number);
+            if (random.nextBoolean()) {
+                names.add(prefix + number);
             }
         }
         return List.copyOf(names);
@@ -104,13 +104,13 @@ class LastOrdersTest {
                 "app",
                 4097,
                 List.of(),
-                chance.nextInt(2),
+                random.nextInt(2),
                 false,
-                chance.nextBoolean(),
+                random.nextBoolean(),
                 Optional.empty(),
                 "10.0.1.2/24",
                 randomNames("10.0.1.1").stream()
-                        .map(ip -> new NetworkOrders.Peer(ip, "192.168.0." + chance.nextInt(3)))
+                        .map(ip -> new NetworkOrders.Peer(ip, "192.168.0." + random.nextInt(3)))
                         .toList(),
                 randomNames("service").stream().map(this::randomBalancedService).toList(),
                 randomNames("named").stream()
@@ -132,14 +132,14 @@ class LastOrdersTest {
 
     private Assignment task(String id) {
         return task(
-                id, chance.nextBoolean() ? Map.of() : Map.of("secret", "c2VjcmV0" + chance.nextInt(3), "config", "0"));
+                id, random.nextBoolean() ? Map.of() : Map.of("secret", "c2VjcmV0" + random.nextInt(3), "config", "0"));
     }
 
     private Assignment task(String id, Map<String, String> files) {
         return new Assignment(
                 new Id<>(id),
                 1,
-                chance.nextBoolean() ? TaskState.RUNNING : TaskState.READY,
+                random.nextBoolean() ? TaskState.RUNNING : TaskState.READY,
                 new Assignment.ServiceIdentity(new Id<>("service1"), "web", Map.of()),
                 SPEC,
                 List.of(),
@@ -178,8 +178,8 @@ class LastOrdersTest {
     @Test
     void aNodeRebuildsTheManagersOrdersAfterAnyChange() {
         for (int generation = 1; generation <= 500; generation++) {
-            Assignments told = randomOrders(generation);
-            assertThat(receiveOnNode(manager.encode("session", told))).isEqualTo(told);
+            Assignments orders = randomOrders(generation);
+            assertThat(receiveOnNode(manager.encode("session", orders))).isEqualTo(orders);
         }
     }
 
@@ -220,7 +220,7 @@ class LastOrdersTest {
                 List.of(),
                 Duration.ofSeconds(5),
                 Node.Role.WORKER,
-                Assignments.Trust.UNSAID,
+                Assignments.Trust.UNCHANGED,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
@@ -280,7 +280,7 @@ class LastOrdersTest {
                     List.of(),
                     Duration.ofSeconds(5),
                     Node.Role.WORKER,
-                    Assignments.Trust.UNSAID,
+                    Assignments.Trust.UNCHANGED,
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty());

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 
 class PendingReportsTest {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
-    private static final Duration STEP_IS_TOLD = Duration.ofMillis(200);
+    private static final Duration STEP_REPORT_DELAY = Duration.ofMillis(200);
 
-    private final PendingReports news = new PendingReports();
+    private final PendingReports pendingReports = new PendingReports();
     private Instant now = NOW;
 
     private static Id<Task> task(int number) {
@@ -24,19 +24,19 @@ class PendingReportsTest {
     }
 
     private void changeState(int number, TaskState state) {
-        news.add(task(number), TaskStatus.of(now, state, ""));
+        pendingReports.add(task(number), TaskStatus.of(now, state, ""));
     }
 
     private void prepare(int tasks) {
         for (int number = 0; number < tasks; number++) {
             changeState(number, TaskState.PREPARING);
         }
-        now = now.plus(STEP_IS_TOLD);
-        assertThat(news.takeDue(now)).hasSize(tasks);
+        now = now.plus(STEP_REPORT_DELAY);
+        assertThat(pendingReports.takeDue(now)).hasSize(tasks);
     }
 
     private Duration delayUntilReport() {
-        return Duration.between(now, news.dueAt().orElseThrow());
+        return Duration.between(now, pendingReports.dueAt().orElseThrow());
     }
 
     @Test
@@ -45,9 +45,9 @@ class PendingReportsTest {
         changeState(0, TaskState.RUNNING);
         assertThat(delayUntilReport()).isEqualTo(Duration.ofMillis(90));
         now = now.plusMillis(89);
-        assertThat(news.takeDue(now)).isEmpty();
+        assertThat(pendingReports.takeDue(now)).isEmpty();
         changeState(1, TaskState.RUNNING);
-        assertThat(news.takeDue(now.plusMillis(1))).containsExactly(task(0), task(1));
+        assertThat(pendingReports.takeDue(now.plusMillis(1))).containsExactly(task(0), task(1));
     }
 
     @Test
@@ -67,7 +67,7 @@ class PendingReportsTest {
         changeState(0, TaskState.RUNNING);
         changeState(1, TaskState.FAILED);
         assertThat(delayUntilReport()).isEqualTo(Duration.ofMillis(40));
-        assertThat(news.takeDue(now.plusMillis(40))).containsExactly(task(0), task(1));
+        assertThat(pendingReports.takeDue(now.plusMillis(40))).containsExactly(task(0), task(1));
     }
 
     @Test
@@ -82,7 +82,7 @@ class PendingReportsTest {
     void removedTasksDoNotExtendTheBatchDelay() {
         prepare(50);
         for (int number = 1; number < 50; number++) {
-            news.remove(task(number));
+            pendingReports.remove(task(number));
         }
         changeState(0, TaskState.RUNNING);
         assertThat(delayUntilReport()).isEqualTo(Duration.ofMillis(40));
@@ -92,9 +92,9 @@ class PendingReportsTest {
     void theFirstChangeAfterAnIdlePeriodIsReportedImmediately() {
         prepare(50);
         now = now.plusSeconds(1);
-        List<Id<Task>> told = new ArrayList<>();
+        List<Id<Task>> reportedTasks = new ArrayList<>();
         changeState(7, TaskState.RUNNING);
-        told.addAll(news.takeDue(now));
-        assertThat(told).containsExactly(task(7));
+        reportedTasks.addAll(pendingReports.takeDue(now));
+        assertThat(reportedTasks).containsExactly(task(7));
     }
 }

@@ -30,8 +30,8 @@ class UpwardTest {
                 "{\"Unheard\":{}}",
                 "[]"
             })
-    void aMessageWithoutRequiredFieldsIsMalformed(String said) {
-        byte[] message = said.getBytes(StandardCharsets.UTF_8);
+    void aMessageWithoutRequiredFieldsIsMalformed(String json) {
+        byte[] message = json.getBytes(StandardCharsets.UTF_8);
 
         assertThatThrownBy(() -> Codec.JSON.read(message, Upward.class)).isInstanceOf(Codec.Malformed.class);
     }

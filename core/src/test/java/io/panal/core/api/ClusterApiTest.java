@@ -32,9 +32,9 @@ class ClusterApiTest {
     }
 
     private JsonNode get(String target) {
-        HttpResult answered = (HttpResult) send("GET", target, "");
-        assertThat(answered.status()).as(target).isEqualTo(200);
-        return answered.body().orElseThrow();
+        HttpResult response = (HttpResult) send("GET", target, "");
+        assertThat(response.status()).as(target).isEqualTo(200);
+        return response.body().orElseThrow();
     }
 
     private static List<String> fieldValues(JsonNode list, String key) {
@@ -56,11 +56,11 @@ class ClusterApiTest {
     @ParameterizedTest
     @ValueSource(strings = {"/services/web", "/nodes/docker-swarm-worker-1", "/swarm"})
     void anInspectResponseIsAcceptedAsAnUpdate(String path) {
-        JsonNode shown = get(path + "?insertDefaults=true");
-        JsonNode mixed = ((ObjectNode) shown.deepCopy()).setAll((ObjectNode) shown.path("Spec"));
+        JsonNode inspected = get(path + "?insertDefaults=true");
+        JsonNode mixed = ((ObjectNode) inspected.deepCopy()).setAll((ObjectNode) inspected.path("Spec"));
         String target = path + "/update?version=1";
 
-        var plain = (ApiResult.Submit) send("POST", target, shown.path("Spec").toString());
+        var plain = (ApiResult.Submit) send("POST", target, inspected.path("Spec").toString());
 
         assertThat(((ApiResult.Submit) send("POST", target, mixed.toString())).command())
                 .isEqualTo(plain.command());
@@ -87,10 +87,10 @@ class ClusterApiTest {
     void anOptionOfAnOverlayThatOnlyDockerHonoursIsRefused(String options) {
         String body = "{'Name':'n','Driver':'overlay',%s}".formatted(options).replace('\'', '"');
 
-        var answered = (HttpResult) send("POST", "/networks/create", body);
+        var response = (HttpResult) send("POST", "/networks/create", body);
 
-        assertThat(answered.status()).isEqualTo(400);
-        assertThat(answered.body().orElseThrow().toString()).contains("is not supported");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.body().orElseThrow().toString()).contains("is not supported");
     }
 
     @ParameterizedTest
@@ -304,10 +304,10 @@ class ClusterApiTest {
             POST   | /swarm/update?version=1                     | {"CAConfig":{"NodeCertExpiry":600000000000}} | 400 | rpc error: code = InvalidArgument desc = minimum certificate expiry time is: 1h0m0s
             """)
     void rejectsRequestsWithDockersMessages(String method, String target, String body, int status, String message) {
-        HttpResult answered = (HttpResult) send(method, target, body == null ? "" : body);
+        HttpResult response = (HttpResult) send(method, target, body == null ? "" : body);
 
-        assertThat(answered.body().orElseThrow().path("message").asString()).isEqualTo(message);
-        assertThat(answered.status()).isEqualTo(status);
+        assertThat(response.body().orElseThrow().path("message").asString()).isEqualTo(message);
+        assertThat(response.status()).isEqualTo(status);
     }
 
     @ParameterizedTest(name = "{0} as {1}: {3}")
@@ -351,10 +351,10 @@ class ClusterApiTest {
     }
 
     private void assertSpecRefused(String part, String replacement, int status, String message) {
-        HttpResult answered = (HttpResult) send("POST", "/services/create", Swarm.SPEC.replace(part, replacement));
+        HttpResult response = (HttpResult) send("POST", "/services/create", Swarm.SPEC.replace(part, replacement));
 
-        assertThat(answered.body().orElseThrow().path("message").asString()).isEqualTo(message);
-        assertThat(answered.status()).isEqualTo(status);
+        assertThat(response.body().orElseThrow().path("message").asString()).isEqualTo(message);
+        assertThat(response.status()).isEqualTo(status);
     }
 
     @ParameterizedTest(name = "{0} as {1}: {2}")

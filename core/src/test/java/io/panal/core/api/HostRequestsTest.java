@@ -20,11 +20,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HostRequestsTest {
-    private static final int NEWEST = 52;
+    private static final int NEWEST_API_MINOR = 52;
 
     /// The request that docker 28.5 sends for `docker run busy:1 true`. compose 2.40 sends null where this has an
     /// empty list.
-    private static final String OF_DOCKER_RUN = """
+    private static final String DOCKER_RUN_REQUEST = """
             {'Hostname':'','Domainname':'','User':'','AttachStdin':false,'AttachStdout':true,'AttachStderr':true,'Tty':false,
             'OpenStdin':false,'StdinOnce':false,'Env':null,'Cmd':['true'],'Image':'busy:1','Volumes':{},'WorkingDir':'',
             'Entrypoint':null,'OnBuild':null,'Labels':{},'HostConfig':{'Binds':null,'ContainerIDFile':'',
@@ -48,7 +48,7 @@ class HostRequestsTest {
     }
 
     private static CreateContainer parseCreateRequest(String body) {
-        return parseCreateRequest(body, NEWEST).body();
+        return parseCreateRequest(body, NEWEST_API_MINOR).body();
     }
 
     private static <T extends Record> T read(String body, Class<T> type) {
@@ -71,7 +71,7 @@ class HostRequestsTest {
 
     @Test
     void defaultFieldsOfClientsAreAcceptedWithoutWarnings() {
-        HostRequests.ParsedBody<CreateContainer> read = parseCreateRequest(OF_DOCKER_RUN, NEWEST);
+        HostRequests.ParsedBody<CreateContainer> read = parseCreateRequest(DOCKER_RUN_REQUEST, NEWEST_API_MINOR);
 
         assertThat(read.warnings()).isEmpty();
         assertThat(read.body().config().command().cmd()).containsExactly("true");
@@ -108,7 +108,7 @@ class HostRequestsTest {
                 "{'NetworkingConfig':{'EndpointsConfig':{'a':{'Speed':1},'b':{'Speed':2}}}} | NetworkingConfig.EndpointsConfig.Speed is ignored",
             })
     void aFieldThatDockerIgnoresGetsAWarningAndHasNoEffect(String body, String text) {
-        HostRequests.ParsedBody<CreateContainer> read = parseCreateRequest(body, NEWEST);
+        HostRequests.ParsedBody<CreateContainer> read = parseCreateRequest(body, NEWEST_API_MINOR);
 
         assertThat(read.warnings()).singleElement().asString().startsWith(text);
         assertThat(read.body().hostConfig().names().dns()).isEmpty();
@@ -121,7 +121,7 @@ class HostRequestsTest {
                         .body()
                         .networkingConfig()
                         .endpointsConfig())
-                .containsEntry("a", EndpointConfig.USUAL);
+                .containsEntry("a", EndpointConfig.DEFAULT);
     }
 
     @ParameterizedTest
@@ -165,7 +165,7 @@ class HostRequestsTest {
 
     @Test
     void optionsThatLinuxLacksAreIgnoredWithAWarning() {
-        assertThat(parseCreateRequest("{'HostConfig':{'KernelMemory':67108864,'CpuPercent':50}}", NEWEST)
+        assertThat(parseCreateRequest("{'HostConfig':{'KernelMemory':67108864,'CpuPercent':50}}", NEWEST_API_MINOR)
                         .warnings())
                 .containsExactly(
                         "--kernel-memory is ignored: current kernels have no such limit.",
@@ -184,7 +184,7 @@ class HostRequestsTest {
     @ParameterizedTest
     @ValueSource(strings = {"null", "''", "0", "false", "[]", "{}", "{'Size':0}"})
     void anUnknownFieldWithAZeroValueGetsNoWarning(String value) {
-        assertThat(parseCreateRequest("{'HostConfig':{'OfTomorrow':%s}}".formatted(value), NEWEST)
+        assertThat(parseCreateRequest("{'HostConfig':{'OfTomorrow':%s}}".formatted(value), NEWEST_API_MINOR)
                         .warnings())
                 .isEmpty();
     }
@@ -231,12 +231,12 @@ class HostRequestsTest {
 
     @Test
     void aHostConfigSurvivesASerializationRoundTrip() {
-        var asked = parseCreateRequest("""
+        var hostConfig = parseCreateRequest("""
                 {'Image':'a','HostConfig':{'MaskedPaths':[],'PidsLimit':5,'Init':false,'Memory':7000000,'Dns':['1.1.1.1'],
                 'Devices':[{'PathOnHost':'/dev/null'}],'Tmpfs':{'/t':''}}}""").hostConfig();
-        var tree = Codec.JSON.tree(asked);
+        var tree = Codec.JSON.tree(hostConfig);
 
-        assertThat(HostRequests.readTrustedPart(tree, HostConfig.class)).isEqualTo(asked);
+        assertThat(HostRequests.readTrustedPart(tree, HostConfig.class)).isEqualTo(hostConfig);
         assertThat(List.copyOf(tree.propertyNames()))
                 .containsExactlyInAnyOrder("MaskedPaths", "PidsLimit", "Init", "Memory", "Dns", "Devices", "Tmpfs");
     }

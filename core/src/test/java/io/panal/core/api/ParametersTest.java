@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ParametersTest {
-    private static final int NEWEST = 52;
-    private static final String ARM = "%7B%22os%22:%22linux%22,%22architecture%22:%22arm64%22%7D";
+    private static final int NEWEST_API_MINOR = 52;
+    private static final String ENCODED_ARM64_PLATFORM = "%7B%22os%22:%22linux%22,%22architecture%22:%22arm64%22%7D";
 
     private static <T extends Record> T read(String query, Class<T> type, int minor) {
         return Parameters.read(Query.parse(query), type, minor);
@@ -24,7 +24,7 @@ class ParametersTest {
     void eachParameterIsParsedByItsType() {
         BuildParameters.Order order = read(
                 "t=a&t=b&q=1&nocache=0&memory=64&buildargs=%7B%22A%22:%22b%22,%22C%22:null%7D&cachefrom=%5B%22x%22%5D&bogus=1",
-                BuildParameters.Order.class, NEWEST);
+                BuildParameters.Order.class, NEWEST_API_MINOR);
 
         assertThat(order.result().tags()).containsExactly("a", "b");
         assertThat(order.result().quiet()).isTrue();
@@ -39,7 +39,7 @@ class ParametersTest {
         BuildParameters.Order order = read(
                 "extrahosts=a:192.0.2.1&extrahosts=b:192.0.2.2&t=&t=app&target=first&target=second",
                 BuildParameters.Order.class,
-                NEWEST);
+                NEWEST_API_MINOR);
 
         assertThat(order.commands().extrahosts()).containsExactly("a:192.0.2.1", "b:192.0.2.2");
         assertThat(order.result().tags()).containsExactly("app");
@@ -57,16 +57,16 @@ class ParametersTest {
             cachefrom=x         | error reading cache-from: invalid character 'x' looking for beginning of value
             """)
     void anInvalidValueIsRejectedWithDockersMessage(String query, String refusal) {
-        assertThatThrownBy(() -> read(query, BuildParameters.Order.class, NEWEST))
+        assertThatThrownBy(() -> read(query, BuildParameters.Order.class, NEWEST_API_MINOR))
                 .hasMessage(refusal);
     }
 
     @ParameterizedTest(name = "1.{0}: {1}")
     @CsvSource({"47, false", "48, true", "52, true"})
-    void aParameterOfANewerApiVersionIsIgnored(int minor, boolean taken) {
-        var asked = read("platform=" + ARM, ImageParameters.History.class, minor);
+    void aParameterOfANewerApiVersionIsIgnored(int minor, boolean isAccepted) {
+        var parameters = read("platform=" + ENCODED_ARM64_PLATFORM, ImageParameters.History.class, minor);
 
-        assertThat(asked.platform())
-                .isEqualTo(taken ? Optional.of(new PlatformSpec("linux", "arm64", "")) : Optional.empty());
+        assertThat(parameters.platform())
+                .isEqualTo(isAccepted ? Optional.of(new PlatformSpec("linux", "arm64", "")) : Optional.empty());
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class CodecTest {
     /// The request that the docker client 28.2.2 sends for `service create` with many flags (shortened).
-    private static final String SENT = """
+    private static final String SERVICE_CREATE_REQUEST = """
             {"Name":"web","Labels":{},"TaskTemplate":{"ContainerSpec":{"Image":"web:1","Args":["sleep","1000"],"Init":false,\
             "TTY":true,"Mounts":[{"Type":"tmpfs","Target":"/s","TmpfsOptions":{"SizeBytes":1048576,"Mode":1016}}],\
             "StopGracePeriod":5000000000,"DNSConfig":{"Nameservers":["1.1.1.1"]},\
@@ -33,14 +33,14 @@ class CodecTest {
 
     @Test
     void aSpecSurvivesAJsonRoundTrip() {
-        ServiceSpec spec = Codec.JSON.read(bytes(SENT), ServiceSpec.class);
+        ServiceSpec spec = Codec.JSON.read(bytes(SERVICE_CREATE_REQUEST), ServiceSpec.class);
 
-        assertThat(Codec.JSON.parse(Codec.JSON.write(spec))).isEqualTo(Codec.JSON.parse(bytes(SENT)));
+        assertThat(Codec.JSON.parse(Codec.JSON.write(spec))).isEqualTo(Codec.JSON.parse(bytes(SERVICE_CREATE_REQUEST)));
     }
 
     @Test
     void aCommandSurvivesABinaryRoundTrip() {
-        ServiceSpec spec = Codec.JSON.read(bytes(SENT), ServiceSpec.class);
+        ServiceSpec spec = Codec.JSON.read(bytes(SERVICE_CREATE_REQUEST), ServiceSpec.class);
         Command command = new Command.CreateService(new Id<>("abc"), spec, "");
 
         assertThat(Codec.BINARY.read(Codec.BINARY.write(command), Command.class))

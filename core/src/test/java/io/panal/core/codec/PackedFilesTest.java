@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PackedFilesTest {
-    private static final Entry TOP = entry("", Kind.DIRECTORY, 0755);
+    private static final Entry ROOT_ENTRY = entry("", Kind.DIRECTORY, 0755);
 
     private static Entry entry(String path, Kind kind, int mode) {
         return new Entry(path, kind, mode, Owner.ROOT, new byte[0]);
@@ -22,7 +22,7 @@ class PackedFilesTest {
     @ValueSource(strings = {"", "..", "../x", "/x", "d/..", "d/../x", "d//x", "link/x", "link", "missing/x", "a\0b"})
     void aPathThatEscapesTheTreeOrCrossesASymlinkIsRejected(String path) {
         List<Entry> entries = List.of(
-                TOP, entry("d", Kind.DIRECTORY, 0755), entry("link", Kind.LINK, 0777), entry(path, Kind.FILE, 0644));
+                ROOT_ENTRY, entry("d", Kind.DIRECTORY, 0755), entry("link", Kind.LINK, 0777), entry(path, Kind.FILE, 0644));
 
         assertThatThrownBy(() -> new PackedFiles(entries)).hasMessageContaining("is not allowed");
     }
@@ -31,13 +31,13 @@ class PackedFilesTest {
     void aSymlinkRootAndSetuidFilesAreRejected() {
         assertThatThrownBy(() -> new PackedFiles(List.of(entry("", Kind.LINK, 0777))))
                 .hasMessageContaining("is not allowed");
-        assertThatThrownBy(() -> new PackedFiles(List.of(TOP, entry("x", Kind.FILE, 04755))))
+        assertThatThrownBy(() -> new PackedFiles(List.of(ROOT_ENTRY, entry("x", Kind.FILE, 04755))))
                 .hasMessageContaining("is not allowed");
     }
 
     @Test
     void truncatedContentIsRejected() {
-        byte[] whole = new PackedFiles(List.of(TOP)).serialize();
+        byte[] whole = new PackedFiles(List.of(ROOT_ENTRY)).serialize();
 
         assertThatThrownBy(() -> PackedFiles.of(Arrays.copyOf(whole, whole.length - 1)))
                 .hasMessageContaining("end too early");

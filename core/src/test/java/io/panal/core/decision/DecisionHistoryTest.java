@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DecisionHistoryTest {
-    private static final int FULL = DecisionHistory.CATEGORY_ENTRIES_MAX;
+    private static final int CAPACITY = DecisionHistory.CATEGORY_ENTRIES_MAX;
 
     private static List<DecisionEntry> entries(int count, Category category, IntFunction<String> stack) {
         return IntStream.range(0, count)
@@ -42,7 +42,7 @@ class DecisionHistoryTest {
     @CsvSource({"ROUTINE, shop, 1001", "CHANGE, shop, 1001", "POSTPONEMENT, shop, 1001", "FAILOVER, bank, 1000"})
     void manyOtherDecisionsDoNotEvictAFailover(Category category, String stack, int size) {
         List<DecisionEntry> failover = entries(1, Category.FAILOVER, _ -> "shop");
-        List<DecisionEntry> flood = entries(2 * FULL, category, _ -> stack);
+        List<DecisionEntry> flood = entries(2 * CAPACITY, category, _ -> stack);
 
         assertThat(DecisionHistory.EMPTY.withEntries(failover).withEntries(flood).entries())
                 .hasSize(size)
@@ -53,18 +53,18 @@ class DecisionHistoryTest {
     @Test
     void manyOldStacksLeaveRoomForANewOne() {
         List<DecisionEntry> recent = entries(100, Category.ROUTINE, _ -> "shop");
-        DecisionHistory full = DecisionHistory.EMPTY.withEntries(entries(FULL, Category.ROUTINE, number -> "test" + number));
+        DecisionHistory full = DecisionHistory.EMPTY.withEntries(entries(CAPACITY, Category.ROUTINE, number -> "test" + number));
 
-        assertThat(full.withEntries(recent).entries()).hasSize(FULL).containsAll(recent);
+        assertThat(full.withEntries(recent).entries()).hasSize(CAPACITY).containsAll(recent);
     }
 
     @Test
     void aManagerThatLoadedASnapshotContinuesLikeTheOthers() {
-        View view = View.EMPTY.after(batch(entries(FULL + 50, Category.ROUTINE, number -> "stack" + number % 30)));
+        View view = View.EMPTY.after(batch(entries(CAPACITY + 50, Category.ROUTINE, number -> "stack" + number % 30)));
         Batch next = batch(entries(150, Category.ROUTINE, _ -> "shop"));
 
         assertThat(Snapshot.read(Snapshot.write(view)).after(next).decisions().entries())
-                .hasSize(FULL)
+                .hasSize(CAPACITY)
                 .isEqualTo(view.after(next).decisions().entries());
     }
 

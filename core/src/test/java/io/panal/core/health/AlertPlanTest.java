@@ -28,17 +28,17 @@ import tools.jackson.databind.node.ObjectNode;
 
 class AlertPlanTest {
     private static final Node NODE = Node.create(new Id<>("w"), Node.Role.WORKER, "10.0.0.2");
-    private static final Problem DOWN =
+    private static final Problem NODE_DOWN =
             Problem.of(Problem.Subject.of(NODE), Condition.critical(Kind.NODES, "down", ""));
-    private static final Problem FULL = Problem.of(Problem.Subject.of(NODE), Condition.critical(Kind.DISK, "full", ""));
-    private static final Problem WAITS = Problem.of(
+    private static final Problem DISK_FULL = Problem.of(Problem.Subject.of(NODE), Condition.critical(Kind.DISK, "full", ""));
+    private static final Problem SERVICE_PENDING = Problem.of(
                     new Problem.Subject("service", "s", "web"), Condition.critical(Kind.SERVICES, "waits", ""))
             .withRootCause(Optional.of(NODE));
 
     private Receiver receiver = receiver(Map.of(Label.ALERT_FORMAT.key(), "json"));
     private AlertPlan plan = new AlertPlan(receiver, Duration.ZERO);
     private Duration now = Duration.ZERO;
-    private boolean isDown;
+    private boolean isReceiverDown;
 
     private static Receiver receiver(Map<String, String> labels) {
         return new Receiver(Secret.create(
@@ -54,8 +54,8 @@ class AlertPlanTest {
                 var body = new String(
                         message.body(receiver.format(), new Id<>("s".repeat(25)), Instant.EPOCH),
                         StandardCharsets.UTF_8);
-                if (isDown || body.length() > 2000 || body.contains("forbidden")) {
-                    plan.onDeliveryFailed(message, new AlertPlan.Failure("refused", !isDown), now);
+                if (isReceiverDown || body.length() > 2000 || body.contains("forbidden")) {
+                    plan.onDeliveryFailed(message, new AlertPlan.Failure("refused", !isReceiverDown), now);
                     return;
                 }
                 plan.onDelivered(message, Instant.EPOCH, now);
@@ -70,32 +70,32 @@ class AlertPlanTest {
 
     @Test
     void aTransientProblemIsNotSent() {
-        assertThat(alertsDuring(25, DOWN)).isEmpty();
+        assertThat(alertsDuring(25, NODE_DOWN)).isEmpty();
         assertThat(alertsDuring(60)).isEmpty();
-        assertThat(alertsDuring(25, DOWN)).isEmpty();
+        assertThat(alertsDuring(25, NODE_DOWN)).isEmpty();
     }
 
     @Test
     void aLostNodeIsOneMessageAndItsReturnAnother() {
-        assertThat(alertsDuring(600, DOWN, WAITS)).containsExactly("+down");
-        assertThat(alertsDuring(5, WAITS)).isEmpty();
+        assertThat(alertsDuring(600, NODE_DOWN, SERVICE_PENDING)).containsExactly("+down");
+        assertThat(alertsDuring(5, SERVICE_PENDING)).isEmpty();
         assertThat(alertsDuring(60)).containsExactly("-down");
     }
 
     @Test
     void aNewLeaderSendsOnlyTheResolutionOfAnOpenAlert() {
-        alertsDuring(40, DOWN);
+        alertsDuring(40, NODE_DOWN);
         receiver = new Receiver(receiver.secret().withAlerts(plan.state()));
         plan = new AlertPlan(receiver, now);
 
         assertThat(alertsDuring(20)).isEmpty();
-        assertThat(alertsDuring(100, DOWN)).isEmpty();
+        assertThat(alertsDuring(100, NODE_DOWN)).isEmpty();
         assertThat(alertsDuring(20)).containsExactly("-down");
     }
 
     @Test
     void aNewLeaderResolvesNoRouteBeforeItHasCountedItsRequests() {
-        alertsDuring(40, Problem.of(WAITS.object(), Condition.critical(Kind.ROUTES, "5xx", "")));
+        alertsDuring(40, Problem.of(SERVICE_PENDING.object(), Condition.critical(Kind.ROUTES, "5xx", "")));
         receiver = new Receiver(receiver.secret().withAlerts(plan.state()));
         plan = new AlertPlan(receiver, now);
 
@@ -105,19 +105,19 @@ class AlertPlanTest {
 
     @Test
     void aConditionStaysOpenWhileItsNodeIsDown() {
-        alertsDuring(40, FULL);
+        alertsDuring(40, DISK_FULL);
 
-        assertThat(alertsDuring(100, DOWN)).containsExactly("+down");
+        assertThat(alertsDuring(100, NODE_DOWN)).containsExactly("+down");
     }
 
     @Test
     void aRecoveredReceiverGetsOnlyTheProblemsStillOpen() {
-        isDown = true;
-        alertsDuring(100, DOWN, FULL);
+        isReceiverDown = true;
+        alertsDuring(100, NODE_DOWN, DISK_FULL);
         assertThat(plan.state().error()).isEqualTo("refused");
-        isDown = false;
+        isReceiverDown = false;
 
-        assertThat(alertsDuring(15, FULL)).containsExactly("+full");
+        assertThat(alertsDuring(15, DISK_FULL)).containsExactly("+full");
         assertThat(plan.state().error()).isEmpty();
     }
 
@@ -125,7 +125,7 @@ class AlertPlanTest {
     void aStuckLeaderSendsNoPing() {
         receiver = receiver(Map.of(Label.ALERT_FORMAT.key(), "ping"));
 
-        assertThat(alertsDuring(100, DOWN)).hasSize(2);
+        assertThat(alertsDuring(100, NODE_DOWN)).hasSize(2);
         assertThat(alertsDuring(100, Problem.of(Problem.Subject.of(NODE), Condition.critical(Kind.LEADER, "stuck", ""))))
                 .isEmpty();
     }
@@ -134,33 +134,33 @@ class AlertPlanTest {
     void anEscalationToCriticalIsSentButADowngradeIsNot() {
         Problem filling = Problem.of(Problem.Subject.of(NODE), Condition.warning(Kind.DISK, "filling", ""));
         assertThat(alertsDuring(40, filling)).containsExactly("+filling");
-        assertThat(alertsDuring(40, FULL)).containsExactly("+full");
+        assertThat(alertsDuring(40, DISK_FULL)).containsExactly("+full");
         assertThat(alertsDuring(40, filling)).isEmpty();
-        assertThat(alertsDuring(40, FULL)).isEmpty();
+        assertThat(alertsDuring(40, DISK_FULL)).isEmpty();
     }
 
     @Test
     void aLostNodeHidesNoServiceThatFailsLater() {
-        alertsDuring(100, DOWN);
+        alertsDuring(100, NODE_DOWN);
         Problem late = Problem.of(
-                        WAITS.object(),
+                        SERVICE_PENDING.object(),
                         Condition.critical(Kind.SERVICES, "late", "")
-                                .withSince(DOWN.since().plusSeconds(100)))
+                                .withSince(NODE_DOWN.since().plusSeconds(100)))
                 .withRootCause(Optional.of(NODE));
-        assertThat(alertsDuring(40, DOWN, late)).containsExactly("+late");
+        assertThat(alertsDuring(40, NODE_DOWN, late)).containsExactly("+late");
     }
 
     @Test
     void aDrainedNodeIsNotReportedAsRecovered() {
-        alertsDuring(40, DOWN);
-        assertThat(alertsDuring(40, Problem.of(DOWN.object(), Condition.note(Kind.NODES, "down", ""))))
+        alertsDuring(40, NODE_DOWN);
+        assertThat(alertsDuring(40, Problem.of(NODE_DOWN.object(), Condition.note(Kind.NODES, "down", ""))))
                 .containsExactly("-down (still so, but now only a note)");
     }
 
     /// So many problems of one sort, and then others.
-    private static Problem[] manyProblems(int count, Condition each, Problem... others) {
+    private static Problem[] manyProblems(int count, Condition condition, Problem... others) {
         Stream<Problem> all = IntStream.range(0, count)
-                .mapToObj(number -> Problem.of(WAITS.object(), each.withSubject("n" + number)));
+                .mapToObj(number -> Problem.of(SERVICE_PENDING.object(), condition.withSubject("n" + number)));
         return Stream.concat(all, Stream.of(others)).toArray(Problem[]::new);
     }
 
@@ -169,8 +169,8 @@ class AlertPlanTest {
         Condition late = Condition.warning(Kind.VOLUMES, "late", "");
         String count = "alerts leave out 550 of the warnings, because 50 are open";
         assertThat(String.join("", alertsDuring(60, manyProblems(50, late)))).isEqualTo("+late".repeat(50));
-        assertThat(alertsDuring(60, manyProblems(600, late, DOWN))).containsExactly("+down+" + count);
-        assertThat(alertsDuring(60, manyProblems(50, late, DOWN))).containsExactly("-" + count);
+        assertThat(alertsDuring(60, manyProblems(600, late, NODE_DOWN))).containsExactly("+down+" + count);
+        assertThat(alertsDuring(60, manyProblems(50, late, NODE_DOWN))).containsExactly("-" + count);
     }
 
     @Test
@@ -182,8 +182,8 @@ class AlertPlanTest {
 
     @Test
     void aFullListKeepsItsCriticalProblemsAndCountsTheRest() {
-        List<Problem> listed = Problems.truncate(List.of(manyProblems(600, Condition.warning(Kind.VOLUMES, "late", ""), WAITS)));
-        assertThat(listed).hasSize(501).contains(WAITS);
+        List<Problem> listed = Problems.truncate(List.of(manyProblems(600, Condition.warning(Kind.VOLUMES, "late", ""), SERVICE_PENDING)));
+        assertThat(listed).hasSize(501).contains(SERVICE_PENDING);
         assertThat(listed.getLast().cause()).contains("101 more");
     }
 
@@ -192,7 +192,7 @@ class AlertPlanTest {
     void aReceiverOf2000CharactersGetsEveryAlertAndTheCriticalOneFirst(String format, String character) {
         receiver = receiver(Map.of(Label.ALERT_FORMAT.key(), format));
         String text = character.repeat(1000);
-        assertThat(alertsDuring(60, manyProblems(20, Condition.warning(Kind.VOLUMES, text, text), DOWN)))
+        assertThat(alertsDuring(60, manyProblems(20, Condition.warning(Kind.VOLUMES, text, text), NODE_DOWN)))
                 .hasSize(21)
                 .startsWith("+down");
         assertThat(plan.state().error()).isEmpty();
@@ -201,15 +201,15 @@ class AlertPlanTest {
     @Test
     void aRejectedAlertBlocksNoOtherAlert() {
         Condition refused = Condition.critical(Kind.SERVICES, "forbidden", "");
-        assertThat(alertsDuring(60, manyProblems(1, refused, FULL))).containsExactly("+full");
-        assertThat(alertsDuring(60, manyProblems(1, refused, FULL, DOWN))).containsExactly("+down");
+        assertThat(alertsDuring(60, manyProblems(1, refused, DISK_FULL))).containsExactly("+full");
+        assertThat(alertsDuring(60, manyProblems(1, refused, DISK_FULL, NODE_DOWN))).containsExactly("+down");
         assertThat(plan.state().error()).isEqualTo("refused");
     }
 
     @Test
     void alertmanagerGetsAnOpenAlertEachMinute() {
         receiver = receiver(Map.of(Label.ALERT_FORMAT.key(), "alertmanager"));
-        assertThat(alertsDuring(160, DOWN)).containsExactly("+down", "", "");
+        assertThat(alertsDuring(160, NODE_DOWN)).containsExactly("+down", "", "");
     }
 
     @Test
@@ -217,12 +217,12 @@ class AlertPlanTest {
         ObjectNode stored = (ObjectNode) Codec.JSON.tree(receiver.secret());
         stored.remove("Alerts");
         stored.withObject("/Spec/Labels")
-                .put("io.panal.alert.open", "{\"Problems\":[%s]}".formatted(Codec.JSON.tree(DOWN)))
+                .put("io.panal.alert.open", "{\"Problems\":[%s]}".formatted(Codec.JSON.tree(NODE_DOWN)))
                 .put("io.panal.alert.error", "refused")
                 .put("io.panal.alert.delivered", "1970-01-01T00:00:00Z");
         Secret secret = Codec.JSON.bind(stored, Secret.class);
         assertThat(secret.spec().labels()).containsOnlyKeys(Label.ALERT_FORMAT.key());
-        assertThat(secret.alerts()).contains(new SentAlerts(List.of(DOWN), "refused", Optional.of(Instant.EPOCH)));
+        assertThat(secret.alerts()).contains(new SentAlerts(List.of(NODE_DOWN), "refused", Optional.of(Instant.EPOCH)));
         assertThat(Codec.BINARY.read(Codec.BINARY.write(secret), Secret.class)).isEqualTo(secret);
         assertThat(secret.withLabels(Map.of()).alerts()).isEmpty();
     }

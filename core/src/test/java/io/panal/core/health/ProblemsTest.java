@@ -70,9 +70,9 @@ class ProblemsTest {
             3 | 2 | 20 | WARNING only 2 of 3 managers respond: if one more fails.*
             5 | 4 | 20 | WARNING only 4 of 5 managers respond > repair m5
             """)
-    void anUnreachableManagerIsReportedAfterTheRestartGracePeriod(int managers, int answering, int seconds, String expected) {
+    void anUnreachableManagerIsReportedAfterTheRestartGracePeriod(int managers, int responding, int seconds, String expected) {
         IntStream.rangeClosed(1, managers)
-                .forEach(number -> objects.add(node("m" + number, Phase.VOTER, number <= answering)));
+                .forEach(number -> objects.add(node("m" + number, Phase.VOTER, number <= responding)));
 
         assertThat(describe(problemsAfter(seconds, Kind.QUORUM))).matches(expected);
     }

@@ -164,11 +164,11 @@ class AddressesTest {
         cluster.settle();
 
         assertThat(cluster.runningTasks(web)).hasSize(300);
-        List<String> given = cluster.runningTasks(web).stream()
+        List<String> addresses = cluster.runningTasks(web).stream()
                 .flatMap(task -> task.networksAttachments().stream())
                 .flatMap(attachment -> attachment.addresses().stream())
                 .toList();
-        assertThat(given)
+        assertThat(addresses)
                 .doesNotHaveDuplicates()
                 .filteredOn(address -> address.startsWith("10.8."))
                 .hasSize(48);
@@ -277,14 +277,14 @@ class AddressesTest {
         cluster.submit(createNetworkCommand("back", "10.7.0.0/24"));
         Id<Service> web = cluster.create(replicatedSpec("web", 2, "web:1", networksJson("back")));
         cluster.settle();
-        cluster.nodes.values().forEach(node -> node.ends = false);
+        cluster.nodes.values().forEach(node -> node.stopsTasks = false);
 
         cluster.submit(new Command.RemoveService(web));
         assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Done.class);
         assertThat(cluster.view.networkNamed("back")).isEmpty();
         assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Missing.class);
         assertThat(cluster.nodes.values())
-                .allMatch(node -> node.told.orElseThrow().network().overlays().stream()
+                .allMatch(node -> node.lastOrders.orElseThrow().network().overlays().stream()
                         .anyMatch(overlay -> overlay.name().equals("back")));
         cluster.submit(new Command.CreateNetwork(
                 new Id<>("nextid"), createNetworkCommand("back", "10.7.0.0/24").spec()));
@@ -296,7 +296,7 @@ class AddressesTest {
                         .vxlanId())
                 .isEqualTo(4098);
 
-        cluster.nodes.values().forEach(node -> node.ends = true);
+        cluster.nodes.values().forEach(node -> node.stopsTasks = true);
         cluster.settle();
         assertThat(cluster.view.networks().find(new Id<>("backid"))).isEmpty();
     }
@@ -323,14 +323,14 @@ class AddressesTest {
                         .networkNamed(name)
                         .ifPresent(network -> cluster.submit(new Command.RemoveNetwork(network.id())));
             }
-            cluster.nodes.values().forEach(node -> node.ends = random.nextInt(3) > 0);
+            cluster.nodes.values().forEach(node -> node.stopsTasks = random.nextInt(3) > 0);
             cluster.advance(Duration.ofMillis(random.nextInt(900)));
         }
-        cluster.nodes.values().forEach(node -> node.ends = true);
+        cluster.nodes.values().forEach(node -> node.stopsTasks = true);
         services.values().forEach(service -> cluster.submit(new Command.RemoveService(service)));
         cluster.settle();
         for (FakeNode node : cluster.nodes.values()) {
-            assertThat(node.told.orElseThrow().network().overlays())
+            assertThat(node.lastOrders.orElseThrow().network().overlays())
                     .as("peers of whom nobody is left")
                     .allMatch(overlay -> overlay.ingress());
         }
@@ -383,8 +383,8 @@ class AddressesTest {
         cluster.settle();
 
         for (FakeNode node : cluster.nodes.values()) {
-            var overlay = node.told.orElseThrow().network().overlays().stream()
-                    .filter(each -> each.name().equals("back"))
+            var overlay = node.lastOrders.orElseThrow().network().overlays().stream()
+                    .filter(candidate -> candidate.name().equals("back"))
                     .findFirst()
                     .orElseThrow();
             assertThat(overlay.peers()).as("the tasks on the other nodes").hasSize(2);
@@ -433,7 +433,7 @@ class AddressesTest {
                 .isEqualTo(2);
         assertThat(cluster.nodes.values())
                 .allMatch(node ->
-                        node.told.orElseThrow().tasks().stream().allMatch(task -> task.desired() == TaskState.RUNNING));
+                        node.lastOrders.orElseThrow().tasks().stream().allMatch(task -> task.desired() == TaskState.RUNNING));
         cluster.advance(Duration.ofMillis(600));
         assertThat(cluster.nodes.values().stream().mapToLong(FakeNode::runningCount).sum())
                 .isEqualTo(1);
@@ -441,7 +441,7 @@ class AddressesTest {
 
     private static List<Integer> backendCounts(FakeCluster cluster) {
         return cluster.nodes.values().stream()
-                .flatMap(node -> node.told.orElseThrow().network().overlays().stream())
+                .flatMap(node -> node.lastOrders.orElseThrow().network().overlays().stream())
                 .filter(overlay -> overlay.name().equals("back"))
                 .map(overlay -> overlay.services().getFirst().backends().size())
                 .toList();

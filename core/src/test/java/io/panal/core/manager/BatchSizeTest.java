@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Test;
 
 /// No batch grows with the cluster. The log would refuse it again and again, and its changes would never be stored.
 class BatchSizeTest {
-    private static final int CHANGES = 10;
+    private static final int BATCH_CHANGES_MAX = 10;
     private static final int WORKERS = 60;
 
-    private final FakeCluster cluster = FakeCluster.of(WORKERS, new Manager(Limits.DEFAULT.withBatchChanges(CHANGES)));
+    private final FakeCluster cluster = FakeCluster.of(WORKERS, new Manager(Limits.DEFAULT.withBatchChanges(BATCH_CHANGES_MAX)));
 
     /// Silent nodes and services' addresses have room of their own, so that a busy leader still stores them.
     @AfterEach
@@ -33,7 +33,7 @@ class BatchSizeTest {
                         .mapToInt(batch -> batch.changes().size())
                         .max()
                         .orElseThrow())
-                .isLessThanOrEqualTo(2 * CHANGES);
+                .isLessThanOrEqualTo(2 * BATCH_CHANGES_MAX);
     }
 
     /// All send their last heartbeat at the same time.
@@ -70,14 +70,14 @@ class BatchSizeTest {
         Id<Node> crowded = new Id<>("node1");
         cluster.nodes.keySet().forEach(node -> cluster.updateNode(node, Node.Availability.PAUSE));
         cluster.updateNode(crowded, Node.Availability.ACTIVE);
-        Id<Service> web = cluster.create(replicatedSpec("web", 10 * CHANGES, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 10 * BATCH_CHANGES_MAX, "web:1"));
         cluster.settle().updateNode(FakeCluster.MANAGER, Node.Availability.ACTIVE);
         cluster.nodes.remove(crowded);
 
         assertThat(cluster.submit(new Command.RemoveNode(crowded, true))).isInstanceOf(Response.Done.class);
 
         assertThat(cluster.settle().runningTasks(web))
-                .hasSize(10 * CHANGES)
+                .hasSize(10 * BATCH_CHANGES_MAX)
                 .allMatch(task -> task.nodeId().orElseThrow().equals(FakeCluster.MANAGER));
         assertThat(cluster.view.tasksOn(crowded)).allMatch(task -> task.status().state() == TaskState.ORPHANED);
     }

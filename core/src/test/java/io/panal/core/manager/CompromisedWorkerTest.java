@@ -30,7 +30,7 @@ class CompromisedWorkerTest {
     private static final Id<Node> HOSTILE = new Id<>("node2");
 
     private final FakeCluster cluster = FakeCluster.of(2);
-    private Task honest;
+    private Task honestTask;
 
     @BeforeEach
     void deploy() {
@@ -40,7 +40,7 @@ class CompromisedWorkerTest {
                 {"Name": "db", "TaskTemplate": {"ContainerSpec": {"Image": "db:1"}, "Networks": [{"Target": "closed"}],
                  "Placement": {"Constraints": ["node.id==node1"]}}}
                 """.getBytes(StandardCharsets.UTF_8), ServiceSpec.class));
-        honest = cluster.settle().runningTasks(service).getFirst();
+        honestTask = cluster.settle().runningTasks(service).getFirst();
     }
 
     private void createNetwork(String name, boolean attachable) {
@@ -75,9 +75,9 @@ class CompromisedWorkerTest {
         assertThat(cluster.submit(attach("spy", HOSTILE, "closed"))).isInstanceOf(Response.Denied.class);
         cluster.settle();
 
-        assertThat(cluster.nodes.get(HONEST).told.orElseThrow().network().overlays())
+        assertThat(cluster.nodes.get(HONEST).lastOrders.orElseThrow().network().overlays())
                 .anyMatch(overlay -> overlay.sealing().isPresent());
-        assertThat(cluster.nodes.get(HOSTILE).told.orElseThrow().network().overlays())
+        assertThat(cluster.nodes.get(HOSTILE).lastOrders.orElseThrow().network().overlays())
                 .noneMatch(overlay -> overlay.sealing().isPresent());
     }
 
@@ -85,11 +85,11 @@ class CompromisedWorkerTest {
     void reportsAboutAnotherNodesTaskAreIgnored() {
         TaskStatus failed = TaskStatus.of(cluster.now, TaskState.FAILED, "forged");
 
-        report(HOSTILE, honest, failed);
-        assertThat(cluster.view.tasks().require(honest.id()).status().state()).isEqualTo(TaskState.RUNNING);
+        report(HOSTILE, honestTask, failed);
+        assertThat(cluster.view.tasks().require(honestTask.id()).status().state()).isEqualTo(TaskState.RUNNING);
 
-        report(HONEST, honest, failed);
-        assertThat(cluster.view.tasks().require(honest.id()).status().state()).isEqualTo(TaskState.FAILED);
+        report(HONEST, honestTask, failed);
+        assertThat(cluster.view.tasks().require(honestTask.id()).status().state()).isEqualTo(TaskState.FAILED);
     }
 
     @Test
@@ -128,10 +128,10 @@ class CompromisedWorkerTest {
 
         report(
                 HONEST,
-                honest,
+                honestTask,
                 TaskStatus.of(cluster.now, TaskState.RUNNING, "many").withPorts(Collections.nCopies(10_000, port)));
 
-        TaskStatus stored = cluster.view.tasks().require(honest.id()).status();
+        TaskStatus stored = cluster.view.tasks().require(honestTask.id()).status();
         assertThat(stored.message()).isEqualTo("many");
         assertThat(stored.portStatus().ports()).isEmpty();
     }

@@ -134,7 +134,7 @@ class ContainmentTest {
     @ParameterizedTest
     @MethodSource("taskSpecsThatMakeTheLeaderThrow")
     void aStoredServiceThatMakesTheLeaderThrowIsQuarantinedAndCanBeRemoved(String task) {
-        cluster.survived = faults::add;
+        cluster.onContainedFault = faults::add;
         ServiceSpec spec = spec("bad", 2, task);
         Service bad = Service.create(new Id<>("bad"), spec, new Id<>("first"), cluster.now);
         var revision = new Revision(bad.revision(), Meta.UNSTAMPED, bad.id(), spec.taskTemplate(), List.of(), "");
@@ -162,7 +162,7 @@ class ContainmentTest {
 
     @Test
     void aRequestThatMakesTheLeaderThrowDoesNotFailOtherRequestsOfItsTurn() {
-        cluster.survived = faults::add;
+        cluster.onContainedFault = faults::add;
 
         List<Response> responses = cluster.submitConcurrently(List.of(
                 cluster.createServiceCommand(FakeCluster.replicatedSpec("a", 1, "web:1")),
@@ -183,7 +183,7 @@ class ContainmentTest {
     /// One fails when it arrives, the other in the turn.
     @Test
     void anExceptionCausedByAMessageEndsOnlyTheSendersSession() {
-        cluster.survived = faults::add;
+        cluster.onContainedFault = faults::add;
         cluster.deliver(new ManagerEvent.LoadReported(WORKER, cluster.nodes.get(WORKER).session, null));
         cluster.deliver(new ManagerEvent.SessionOpened(WORKER, "next", null, "10.0.0.2"));
 
@@ -201,13 +201,13 @@ class ContainmentTest {
             set a limit: `docker service update --limit-pids 1 elsewhere`               | false
             unless a backup is copying its volume, run on that node: `docker unpause web.1.x` | true
             """)
-    void aWorkersRemedyIsShownOnlyIfItIsPredefined(String cure, boolean isShown) {
-        Condition said = Condition.warning(Condition.Kind.RUNTIME, "run `echo marker`", cure);
-        var report = new Membership.Report("host", Optional.empty(), Optional.empty(), "", "", List.of(said));
+    void aWorkersRemedyIsShownOnlyIfItIsPredefined(String remedy, boolean isShown) {
+        Condition condition = Condition.warning(Condition.Kind.RUNTIME, "run `echo marker`", remedy);
+        var report = new Membership.Report("host", Optional.empty(), Optional.empty(), "", "", List.of(condition));
 
         cluster.deliver(new ManagerEvent.MembershipReported(WORKER, cluster.nodes.get(WORKER).session, report));
 
-        assertThat(problems().getFirst().cure()).isEqualTo(isShown ? cure : Remedy.ASK_NODE.text());
+        assertThat(problems().getFirst().cure()).isEqualTo(isShown ? remedy : Remedy.ASK_NODE.text());
         assertThat(problems().getFirst().cause()).contains("marker").doesNotContain("`");
     }
 

@@ -303,7 +303,7 @@ class ControlTest {
         cluster.settle();
 
         assertThat(cluster.nodes.values().stream()
-                        .flatMap(node -> node.told.orElseThrow().tasks().stream())
+                        .flatMap(node -> node.lastOrders.orElseThrow().tasks().stream())
                         .map(task -> task.files()))
                 .containsExactly(Map.of("secid", "c2VjcmV0"));
     }
@@ -389,7 +389,7 @@ class ControlTest {
         assertThat(during.rotation()).contains(rotation);
         assertThat(during.caCertificate()).isEmpty();
         assertThat(during.desiredTlsInfo()).isEqualTo(new Node.TlsInfo("", "subject", "key"));
-        assertThat(cluster.nodes.get(MANAGER).told.orElseThrow().trust()).isEqualTo(new Assignments.Trust("", "key"));
+        assertThat(cluster.nodes.get(MANAGER).lastOrders.orElseThrow().trust()).isEqualTo(new Assignments.Trust("", "key"));
 
         cluster.renewCertificate(MANAGER, next);
         assertThat(cluster.view.cluster().orElseThrow().authority().rotation()).isPresent();
@@ -398,7 +398,7 @@ class ControlTest {
         Cluster.RootCa after = cluster.view.cluster().orElseThrow().authority();
         assertThat(after).isEqualTo(new Cluster.RootCa("next", "secret", tokens, next, Optional.empty(), ""));
         cluster.settle();
-        assertThat(cluster.nodes.get(MANAGER).told.orElseThrow().trust())
+        assertThat(cluster.nodes.get(MANAGER).lastOrders.orElseThrow().trust())
                 .isEqualTo(new Assignments.Trust("next", "key"));
     }
 

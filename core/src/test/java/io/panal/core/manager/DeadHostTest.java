@@ -20,18 +20,18 @@ class DeadHostTest {
 
     private final FakeCluster cluster = FakeCluster.of(3);
 
-    private void reportKernelSilences(Map<Id<Node>, Duration> ago) {
-        cluster.deliver(new ManagerEvent.KernelsAnswered(ago));
+    private void reportKernelSilences(Map<Id<Node>, Duration> silences) {
+        cluster.deliver(new ManagerEvent.KernelsAnswered(silences));
         cluster.settle();
     }
 
     private static Map<Id<Node>, Duration> parseSilences(String text) {
-        Map<Id<Node>, Duration> ago = new TreeMap<>();
-        for (String each : text.split(" ")) {
-            String[] pair = each.split("=");
-            ago.put(new Id<>(pair[0]), Duration.ofMillis((long) (Double.parseDouble(pair[1]) * 1000)));
+        Map<Id<Node>, Duration> silences = new TreeMap<>();
+        for (String entry : text.split(" ")) {
+            String[] pair = entry.split("=");
+            silences.put(new Id<>(pair[0]), Duration.ofMillis((long) (Double.parseDouble(pair[1]) * 1000)));
         }
-        return ago;
+        return silences;
     }
 
     private String downNodeIds() {
@@ -107,7 +107,7 @@ class DeadHostTest {
 
     @Test
     void aDeadHostIsMarkedDownEvenIfTheFirstBatchIsLost() {
-        cluster.fate = FakeCluster.CommitOutcome.LOST;
+        cluster.nextCommitOutcome = FakeCluster.CommitOutcome.LOST;
         reportKernelSilences(parseSilences("node1=5 node2=0.3"));
 
         reportKernelSilences(parseSilences("node1=5.3 node2=0.2"));

@@ -97,7 +97,7 @@ class DecisionsTest {
     @CsvSource({"COMMITTED, 1", "UNHEARD, 1", "LOST, 0"})
     void aDecisionIsLoggedIfAndOnlyIfItsBatchIsCommitted(FakeCluster.CommitOutcome fate, int lines) {
         createOnWorker(2);
-        cluster.fate = fate;
+        cluster.nextCommitOutcome = fate;
         cluster.updateNode(WORKER, Node.Availability.DRAIN);
         cluster.advance(Duration.ofSeconds(5));
 
@@ -108,7 +108,7 @@ class DecisionsTest {
     @Test
     void aBatchThatWasTooLargeDoesNotCountTwice() {
         createOnWorker(40);
-        cluster.largestBatch = 20;
+        cluster.batchChangesMax = 20;
         loseWorker();
 
         assertThat(history()).map(DecisionEntry::count).containsExactly(1L, 40L);

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tasks wait for the services on which theirs depends, and their messages say so.
 class DependenciesTest {
-    private static final String HEALTHY = "{\"db\":{\"condition\":\"service_healthy\"}}";
+    private static final String DEPENDS_ON_HEALTHY_DB = "{\"db\":{\"condition\":\"service_healthy\"}}";
 
     private final FakeCluster cluster = FakeCluster.of(1);
 
@@ -54,7 +54,7 @@ class DependenciesTest {
 
     @Test
     void aTaskIsPendingWithAReasonAndTimestampUntilItsDependencyRuns() {
-        Id<Service> web = cluster.create(dependent("web", "web:1", HEALTHY));
+        Id<Service> web = cluster.create(dependent("web", "web:1", DEPENDS_ON_HEALTHY_DB));
         cluster.settle();
         assertThat(pendingReasons(web)).isEqualTo("waits for service db to be created");
         Instant since = cluster.liveTasks(web).getFirst().status().timestamp();
@@ -128,11 +128,11 @@ class DependenciesTest {
     @Test
     void anUpdateWaitsForItsDependencyWhileTheOldTasksKeepRunning() {
         Id<Service> db = cluster.create(dependent("db", "db:1", ""));
-        Id<Service> web = cluster.create(dependent("web", "web:1", HEALTHY));
+        Id<Service> web = cluster.create(dependent("web", "web:1", DEPENDS_ON_HEALTHY_DB));
         cluster.advance(Duration.ofSeconds(2));
 
         cluster.update(db, dependent("db", "slow:1", ""));
-        cluster.update(web, dependent("web", "web:2", HEALTHY));
+        cluster.update(web, dependent("web", "web:2", DEPENDS_ON_HEALTHY_DB));
         cluster.advance(Duration.ofSeconds(20));
         assertThat(runningCount(web, "web:1")).isEqualTo(2);
         assertThat(cluster.service(web).updateStatus().orElseThrow().message())
@@ -147,7 +147,7 @@ class DependenciesTest {
     @Test
     void aTaskThatFailsIsReplacedThoughItsDependencyIsDown() {
         Id<Service> db = cluster.create(dependent("db", "db:1", ""));
-        Id<Service> web = cluster.create(dependent("web", "web:1", HEALTHY));
+        Id<Service> web = cluster.create(dependent("web", "web:1", DEPENDS_ON_HEALTHY_DB));
         cluster.advance(Duration.ofSeconds(2));
         cluster.update(db, dependent("db", "slow:1", ""));
         cluster.advance(Duration.ofSeconds(2));
@@ -180,12 +180,12 @@ class DependenciesTest {
     @Test
     void aDependencyCycleIsRejected() {
         cluster.create(dependent("web", "web:1", "{\"api\":{\"condition\":\"service_started\"}}"));
-        cluster.create(dependent("api", "api:1", HEALTHY));
+        cluster.create(dependent("api", "api:1", DEPENDS_ON_HEALTHY_DB));
 
         assertThat(cluster.tryCreate(dependent("db", "db:1", "{\"web\":{\"condition\":\"service_started\"}}")))
                 .isEqualTo(new Response.Refused("rpc error: code = InvalidArgument desc = services that wait for each"
                         + " other never start: db depends on web depends on api depends on db"));
-        assertThat(cluster.tryCreate(dependent("db", "db:1", HEALTHY)))
+        assertThat(cluster.tryCreate(dependent("db", "db:1", DEPENDS_ON_HEALTHY_DB)))
                 .isInstanceOfSatisfying(
                         Response.Refused.class,
                         refused -> assertThat(refused.why()).endsWith("db depends on db"));
@@ -194,7 +194,7 @@ class DependenciesTest {
     @Test
     void aDependencyWithZeroReplicasIsNotAwaited() {
         cluster.create(spec("db", "db:1", "{\"Replicated\": {\"Replicas\": 0}}", "", ""));
-        Id<Service> web = cluster.create(dependent("web", "web:1", HEALTHY));
+        Id<Service> web = cluster.create(dependent("web", "web:1", DEPENDS_ON_HEALTHY_DB));
         cluster.advance(Duration.ofSeconds(2));
         assertThat(cluster.runningTasks(web)).hasSize(2);
     }

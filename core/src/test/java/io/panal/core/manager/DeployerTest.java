@@ -55,9 +55,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 class DeployerTest {
     private static final Id<User> ANA = new Id<>("ana");
-    private static final String OF_SHOP = "'com.docker.stack.namespace':'shop'";
-    private static final String MANY = ",'io.panal.volume.writers':'many'";
-    private static final String HASH = ":$2y$05$" + "a".repeat(53);
+    private static final String SHOP_STACK_LABEL = "'com.docker.stack.namespace':'shop'";
+    private static final String MANY_WRITERS_LABEL = ",'io.panal.volume.writers':'many'";
+    private static final String BCRYPT_HASH = ":$2y$05$" + "a".repeat(53);
     private final FakeCluster cluster = FakeCluster.of(0);
 
     @BeforeEach
@@ -91,7 +91,7 @@ class DeployerTest {
 
     private static String volume(String name, String labels) {
         return "'Mounts':[{'Type':'volume','Source':'%s','Target':'/data','VolumeOptions':{'Labels':{%s%s}}}]"
-                .formatted(name, OF_SHOP, labels);
+                .formatted(name, SHOP_STACK_LABEL, labels);
     }
 
     private static String file(String kind, String name) {
@@ -101,7 +101,7 @@ class DeployerTest {
 
     private static String spec(String where, String members) {
         return "{'Name':'shop_web','Labels':{%s<labels>},'TaskTemplate':{'ContainerSpec':{'Image':'web'<container>}<task>}<service>}"
-                .formatted(OF_SHOP)
+                .formatted(SHOP_STACK_LABEL)
                 .replace("<" + where + ">", "," + members)
                 .replaceAll("<\\w+>", "");
     }
@@ -241,13 +241,13 @@ class DeployerTest {
     @Test
     void noObjectChangesItsStack() {
         assertDeniedForDeployer(
-                command("update", "/configs/bank_a/update", "{'Name':'bank_a','Labels':{%s}}".formatted(OF_SHOP)),
+                command("update", "/configs/bank_a/update", "{'Name':'bank_a','Labels':{%s}}".formatted(SHOP_STACK_LABEL)),
                 "--deploy bank");
         assertDeniedForDeployer(
                 command("update", "/configs/shop_a/update", "{'Name':'shop_a','Labels':{}}"),
                 "com.docker.stack.namespace");
         assertDeniedForDeployer(
-                command("new", "/configs/create", "{'Name':'bank_b','Data':'eA==','Labels':{%s}}".formatted(OF_SHOP)),
+                command("new", "/configs/create", "{'Name':'bank_b','Data':'eA==','Labels':{%s}}".formatted(SHOP_STACK_LABEL)),
                 "Name bank_b");
     }
 
@@ -263,7 +263,7 @@ class DeployerTest {
                 command(
                         "new",
                         "/networks/create",
-                        "{'Name':'shop_b','Driver':'overlay','Labels':{%s},%s}".formatted(OF_SHOP, member)),
+                        "{'Name':'shop_b','Driver':'overlay','Labels':{%s},%s}".formatted(SHOP_STACK_LABEL, member)),
                 member.split("'", 3)[1]);
     }
 
@@ -336,7 +336,7 @@ class DeployerTest {
                         .formatted(
                                 name,
                                 Base64.getEncoder().encodeToString(content.getBytes(UTF_8)),
-                                name.startsWith("shop_") ? OF_SHOP : ""));
+                                name.startsWith("shop_") ? SHOP_STACK_LABEL : ""));
     }
 
     private Service service(String name) {
@@ -359,17 +359,17 @@ class DeployerTest {
     @ParameterizedTest
     @ValueSource(strings = {"users", "certificate"})
     void aDeployersSecretCannotShadowAnAdminsSecretEvenAfterARollback(String label) {
-        assertAccepted(secret("ops", "root" + HASH));
+        assertAccepted(secret("ops", "root" + BCRYPT_HASH));
         assertAccepted(createServiceCommand("shop_web", specWithRoute(label, "ops")));
-        assertDeniedForDeployer(secret("shop_ops", "ana" + HASH), "Name shop_ops");
+        assertDeniedForDeployer(secret("shop_ops", "ana" + BCRYPT_HASH), "Name shop_ops");
         assertAccepted(update(spec("", "")));
-        assertDeniedForDeployer(secret("shop_ops", "ana" + HASH), "Name shop_ops");
+        assertDeniedForDeployer(secret("shop_ops", "ana" + BCRYPT_HASH), "Name shop_ops");
     }
 
     @Test
     void aReferenceMatchingBothADeployersAndAnAdminsSecretIsRejected() {
-        assertAcceptedForDeployer(secret("shop_ops", "ana" + HASH));
-        assertAccepted(secret("ops", "root" + HASH));
+        assertAcceptedForDeployer(secret("shop_ops", "ana" + BCRYPT_HASH));
+        assertAccepted(secret("ops", "root" + BCRYPT_HASH));
         assertThat(cluster.submit(createServiceCommand("shop_web", specWithRoute("users", "ops"))).toString())
                 .contains("could mean ops");
         assertAccepted(createServiceCommand("shop_web", specWithRoute("users", "shop_ops")));
@@ -421,7 +421,7 @@ class DeployerTest {
     }
 
     private Stream<String> servicesInBackupVerification() {
-        return cluster.settle().nodes.get(FakeCluster.MANAGER).told.orElseThrow().volumes().stream()
+        return cluster.settle().nodes.get(FakeCluster.MANAGER).lastOrders.orElseThrow().volumes().stream()
                 .flatMap(order -> ((VolumeOrder.Own) order.role()).check().stream())
                 .flatMap(check -> check.trial().services().stream())
                 .map(task -> task.service().name());
@@ -432,8 +432,8 @@ class DeployerTest {
     void aBackupVerificationRunsOnlyInTheServiceThatDefinedItsCommand(String label) {
         assertAcceptedForDeployer(createServiceCommand(
                 "shop_web",
-                spec("container", volume("shop_data", MANY + ",'io.panal.backup.%s':'true'".formatted(label)))));
-        assertAccepted(createServiceCommand("shop_agent", spec("container", volume("shop_data", MANY))));
+                spec("container", volume("shop_data", MANY_WRITERS_LABEL + ",'io.panal.backup.%s':'true'".formatted(label)))));
+        assertAccepted(createServiceCommand("shop_agent", spec("container", volume("shop_data", MANY_WRITERS_LABEL))));
         requestBackupVerification("");
         assertThat(servicesInBackupVerification()).containsOnly("shop_web");
     }
@@ -441,15 +441,15 @@ class DeployerTest {
     @Test
     void aVerifyCommandRunsNeitherInACompanionVolumesServiceNorInALaterService() {
         assertAcceptedForDeployer(createServiceCommand("shop_web", spec("container", volumes(Stream.of("shop_data", "shop_logs")))));
-        assertAccepted(createServiceCommand("shop_agent", spec("container", volume("shop_logs", MANY))));
+        assertAccepted(createServiceCommand("shop_agent", spec("container", volume("shop_logs", MANY_WRITERS_LABEL))));
         requestBackupVerification("true");
-        assertAccepted(createServiceCommand("shop_later", spec("container", volume("shop_data", MANY))));
+        assertAccepted(createServiceCommand("shop_later", spec("container", volume("shop_data", MANY_WRITERS_LABEL))));
         assertThat(currentBackupRun("shop_logs").id()).isEqualTo("check");
         assertThat(servicesInBackupVerification()).containsOnly("shop_web");
     }
 
     private static String volumes(Stream<String> names) {
-        return names.map(name -> volume(name, MANY).replace("/data", "/" + name))
+        return names.map(name -> volume(name, MANY_WRITERS_LABEL).replace("/data", "/" + name))
                 .collect(Collectors.joining())
                 .replace("]'Mounts':[", ",");
     }
@@ -572,7 +572,7 @@ class DeployerTest {
         assertAccepted(createServiceCommand("bank_web", spec("container", "'Env':['A=%s']".formatted(wide))));
 
         FakeNode node = cluster.settle().nodes.get(FakeCluster.MANAGER);
-        assertThat(node.told.orElseThrow().tasks())
+        assertThat(node.lastOrders.orElseThrow().tasks())
                 .filteredOn(order ->
                         order.template(node.id, node.description).expand(wide).isEmpty())
                 .extracting(order -> order.service().name())
@@ -682,7 +682,7 @@ class DeployerTest {
                 at -> command(
                         "net" + at,
                         "/networks/create",
-                        "{'Name':'shop_%d','Driver':'overlay','Labels':{%s}}".formatted(at, OF_SHOP)),
+                        "{'Name':'shop_%d','Driver':'overlay','Labels':{%s}}".formatted(at, SHOP_STACK_LABEL)),
                 "20 networks");
     }
 
@@ -723,7 +723,7 @@ class DeployerTest {
                         "shop_" + at,
                         spec(
                                 "container",
-                                volumes(IntStream.range(0, 70).mapToObj(each -> "shop_%d-%d".formatted(at, each))))),
+                                volumes(IntStream.range(0, 70).mapToObj(volumeIndex -> "shop_%d-%d".formatted(at, volumeIndex))))),
                 "200 volumes");
     }
 

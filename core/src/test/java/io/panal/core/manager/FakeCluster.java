@@ -44,31 +44,31 @@ final class FakeCluster {
         UNHEARD
     }
 
-    CommitOutcome fate = CommitOutcome.COMMITTED;
-    int largestBatch = Integer.MAX_VALUE;
-    int largestEntryBytes = Integer.MAX_VALUE;
+    CommitOutcome nextCommitOutcome = CommitOutcome.COMMITTED;
+    int batchChangesMax = Integer.MAX_VALUE;
+    int entryBytesMax = Integer.MAX_VALUE;
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
     Manager manager = new Manager();
 
     /// What nodes say about themselves when they connect.
-    Optional<Membership.Report> report = Optional.empty();
+    Optional<Membership.Report> membershipReport = Optional.empty();
 
     View view = View.EMPTY;
     Map<Id<Service>, String> quarantined = Map.of();
     Map<RouteTraffic.Key, RouteHistory> traffic = Map.of();
-    Consumer<Quarantine.Fault> survived = fault -> {
+    Consumer<Quarantine.Fault> onContainedFault = fault -> {
         throw new AssertionError(fault.subject(), fault.cause());
     };
     final SortedMap<Id<Node>, FakeNode> nodes = new TreeMap<>();
     final List<Batch> log = new ArrayList<>();
     final List<ManagerEffect> effects = new ArrayList<>();
-    Consumer<View> check = _ -> {};
+    Consumer<View> onCommit = _ -> {};
     private final Deque<ManagerEvent> events = new ArrayDeque<>();
     private final SortedMap<Long, Response> responses = new TreeMap<>();
-    private long requests;
-    private long terms;
-    private long sessions;
-    private long ids;
+    private long requestCount;
+    private long termCount;
+    private long sessionCount;
+    private long serviceCount;
 
     /// @param workers in addition to the manager, which also runs tasks
     static FakeCluster of(int workers) {
@@ -105,9 +105,9 @@ final class FakeCluster {
     }
 
     void startNewTerm() {
-        terms++;
+        termCount++;
         deliver(new ManagerEvent.MembersSeen(Voters.of(List.of(MANAGER))));
-        deliver(new ManagerEvent.Led(terms, view, MANAGER, new ManagerEvent.RandomSeeds(42 + terms, "seed " + terms)));
+        deliver(new ManagerEvent.Led(termCount, view, MANAGER, new ManagerEvent.RandomSeeds(42 + termCount, "seed " + termCount)));
     }
 
     /// Another manager becomes the leader. It knows only the committed state, and all nodes connect again.
@@ -123,9 +123,9 @@ final class FakeCluster {
     }
 
     void connectNode(Id<Node> id, String address, Map<String, String> engineLabels) {
-        sessions++;
+        sessionCount++;
         FakeNode node =
-                new FakeNode(id, "session" + sessions, address, FakeNode.description("host-" + id, engineLabels));
+                new FakeNode(id, "session" + sessionCount, address, FakeNode.description("host-" + id, engineLabels));
         nodes.put(id, node);
         deliver(new ManagerEvent.SessionOpened(id, node.session, node.description, address));
     }
@@ -161,18 +161,18 @@ final class FakeCluster {
     }
 
     void reconnectWithDescription(Id<Node> id, Node.Description description) {
-        sessions++;
-        FakeNode next = nodes.get(id).withSession("session" + sessions);
+        sessionCount++;
+        FakeNode next = nodes.get(id).withSession("session" + sessionCount);
         nodes.put(id, next);
         deliver(new ManagerEvent.SessionOpened(id, next.session, description, next.address));
     }
 
     /// Opens a new session for the same host, with the same containers.
     FakeNode reconnect(FakeNode previous) {
-        sessions++;
-        FakeNode node = previous.withSession("session" + sessions);
+        sessionCount++;
+        FakeNode node = previous.withSession("session" + sessionCount);
         nodes.put(node.id, node);
-        deliver(new ManagerEvent.SessionOpened(node.id, node.session, node.description, node.address, report));
+        deliver(new ManagerEvent.SessionOpened(node.id, node.session, node.description, node.address, membershipReport));
         deliver(new ManagerEvent.Reported(node.id, node.session, node.allReports()));
         return node;
     }
@@ -184,13 +184,13 @@ final class FakeCluster {
     }
 
     Response submit(Command command) {
-        requests++;
-        deliver(new ManagerEvent.Asked(requests, command));
-        for (int timeout = 0; timeout < 100 && !responses.containsKey(requests); timeout++) {
+        requestCount++;
+        deliver(new ManagerEvent.Asked(requestCount, command));
+        for (int timeout = 0; timeout < 100 && !responses.containsKey(requestCount); timeout++) {
             now = now.plusMillis(20);
             deliver(new ManagerEvent.Woken());
         }
-        Response response = responses.get(requests);
+        Response response = responses.get(requestCount);
         if (response == null) {
             throw new IllegalStateException("no answer to " + command);
         }
@@ -206,26 +206,26 @@ final class FakeCluster {
 
     /// Sends all commands while the first one is being committed, so that the others share a batch.
     List<Response> submitConcurrently(List<Command> commands) {
-        long before = requests;
+        long before = requestCount;
         for (Command command : commands) {
-            requests++;
-            events.add(new ManagerEvent.Asked(requests, command));
+            requestCount++;
+            events.add(new ManagerEvent.Asked(requestCount, command));
         }
         deliver(new ManagerEvent.Woken());
         advance(Duration.ofSeconds(1));
-        return List.copyOf(responses.subMap(before + 1, requests + 1).values());
+        return List.copyOf(responses.subMap(before + 1, requestCount + 1).values());
     }
 
     private boolean isTooLarge(Batch batch) {
-        return batch.changes().size() > largestBatch || Codec.BINARY.write(batch).length > largestEntryBytes;
+        return batch.changes().size() > batchChangesMax || Codec.BINARY.write(batch).length > entryBytesMax;
     }
 
     private void perform(ManagerEffect effect) {
         effects.add(effect);
         switch (effect) {
             case ManagerEffect.Propose(long _, long number, Batch batch) -> {
-                CommitOutcome current = fate;
-                fate = CommitOutcome.COMMITTED;
+                CommitOutcome current = nextCommitOutcome;
+                nextCommitOutcome = CommitOutcome.COMMITTED;
                 if (current == CommitOutcome.LOST || isTooLarge(batch)) {
                     events.add(
                             current == CommitOutcome.LOST
@@ -236,7 +236,7 @@ final class FakeCluster {
                 Batch logged = Codec.BINARY.read(Codec.BINARY.write(batch), Batch.class);
                 log.add(logged);
                 view = view.after(logged);
-                check.accept(view);
+                onCommit.accept(view);
                 events.add(
                         current == CommitOutcome.UNHEARD
                                 ? new ManagerEvent.Abandoned(number, "unheard")
@@ -255,7 +255,7 @@ final class FakeCluster {
                                         assign.assignments().generation()));
                             }
                         });
-            case ManagerEffect.Survived(var fault) -> survived.accept(fault);
+            case ManagerEffect.Survived(var fault) -> onContainedFault.accept(fault);
             case ManagerEffect.SetAside(var services) -> quarantined = services;
             case ManagerEffect.Counted(var routes) -> traffic = routes;
             case ManagerEffect.EndSession _,
@@ -317,13 +317,13 @@ final class FakeCluster {
     }
 
     Command createServiceCommand(ServiceSpec spec) {
-        ids++;
-        return new Command.CreateService(new Id<>("service" + ids), spec, "");
+        serviceCount++;
+        return new Command.CreateService(new Id<>("service" + serviceCount), spec, "");
     }
 
     Id<Service> create(ServiceSpec spec) {
         Response response = tryCreate(spec);
-        Id<Service> id = new Id<>("service" + ids);
+        Id<Service> id = new Id<>("service" + serviceCount);
         if (!(response instanceof Response.Done)) {
             throw new IllegalStateException("not created: " + response);
         }
@@ -366,11 +366,11 @@ final class FakeCluster {
         return view.services().require(id);
     }
 
-    /// @param more JSON fields to add after the name, mode and image: `, "UpdateConfig": {...}`
-    static ServiceSpec spec(String name, String image, String mode, String more) {
+    /// @param extraJson JSON fields to add after the name, mode and image: `, "UpdateConfig": {...}`
+    static ServiceSpec spec(String name, String image, String mode, String extraJson) {
         String json = """
                 {"Name": "%s", "TaskTemplate": {"ContainerSpec": {"Image": "%s"}}, "Mode": %s %s}
-                """.formatted(name, image, mode, more);
+                """.formatted(name, image, mode, extraJson);
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
@@ -378,8 +378,8 @@ final class FakeCluster {
         return replicatedSpec(name, replicas, image, "");
     }
 
-    static ServiceSpec replicatedSpec(String name, long replicas, String image, String more) {
-        return spec(name, image, "{\"Replicated\": {\"Replicas\": %d}}".formatted(replicas), more);
+    static ServiceSpec replicatedSpec(String name, long replicas, String image, String extraJson) {
+        return spec(name, image, "{\"Replicated\": {\"Replicas\": %d}}".formatted(replicas), extraJson);
     }
 
     static ServiceSpec globalSpec(String name, String image) {

@@ -28,11 +28,11 @@ final class FakeNode {
     final String session;
     final Node.Description description;
     final String address;
-    Optional<Assignments> told = Optional.empty();
+    Optional<Assignments> lastOrders = Optional.empty();
     boolean isUp = true;
     boolean acknowledges = true;
     /// Whether its tasks stop when they are ordered to.
-    boolean ends = true;
+    boolean stopsTasks = true;
     /// Of the image that its tasks run; empty if it does not say.
     String imageDigest = "";
     private final Map<Id<Task>, TaskStatus> tasks = new TreeMap<>();
@@ -62,17 +62,17 @@ final class FakeNode {
     }
 
     void onOrders(Assignments assignments) {
-        if (told.filter(previous -> previous.generation() >= assignments.generation())
+        if (lastOrders.filter(previous -> previous.generation() >= assignments.generation())
                 .isPresent()) {
-            throw new IllegalStateException("generation %d after %s".formatted(assignments.generation(), told));
+            throw new IllegalStateException("generation %d after %s".formatted(assignments.generation(), lastOrders));
         }
-        told = Optional.of(assignments);
+        lastOrders = Optional.of(assignments);
     }
 
     /// Returns reports about the tasks that have changed.
     List<Report> step(Instant now) {
         List<Report> reports = new ArrayList<>();
-        List<Assignment> desired = told.map(Assignments::tasks).orElse(List.of());
+        List<Assignment> desired = lastOrders.map(Assignments::tasks).orElse(List.of());
         tasks.keySet()
                 .removeIf(
                         task -> desired.stream().noneMatch(order -> order.task().equals(task)));
@@ -80,7 +80,7 @@ final class FakeNode {
             TaskState from = Optional.ofNullable(tasks.get(assignment.task()))
                     .map(TaskStatus::state)
                     .orElse(TaskState.ASSIGNED);
-            if (!ends && assignment.desired().compareTo(TaskState.RUNNING) > 0) {
+            if (!stopsTasks && assignment.desired().compareTo(TaskState.RUNNING) > 0) {
                 continue;
             }
             nextState(assignment, from).ifPresent(state -> {
@@ -108,7 +108,7 @@ final class FakeNode {
 
     Optional<LeaseRequest> leaseRequest() {
         var leases = new NodeLeases();
-        told.ifPresent(orders -> leases.onOrders(orders.tasks(), Duration.ZERO));
+        lastOrders.ifPresent(orders -> leases.onOrders(orders.tasks(), Duration.ZERO));
         return leases.request(Duration.ZERO, _ -> true);
     }
 

@@ -23,26 +23,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// describe.
 class FaultsTest {
     private static final String PORT = ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80}]}";
-    private static final String FIRST =
+    private static final String START_FIRST =
             ", \"UpdateConfig\": {\"Parallelism\": 2, \"Order\": \"start-first\", \"FailureAction\": \"continue\"}";
-    private static final String STOP = ", \"UpdateConfig\": {\"Parallelism\": 2, \"FailureAction\": \"continue\"}";
+    private static final String STOP_FIRST = ", \"UpdateConfig\": {\"Parallelism\": 2, \"FailureAction\": \"continue\"}";
 
     private final FakeCluster cluster = FakeCluster.of(4);
-    private View last = cluster.view;
-    private int names;
+    private View previousView = cluster.view;
+    private int serviceCount;
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
     void theClusterConvergesToTheDesiredStateAfterRandomFaults(long seed) {
-        SplittableRandom chance = new SplittableRandom(seed);
-        cluster.check = view -> {
-            Invariants.check(last, view);
-            last = view;
+        SplittableRandom random = new SplittableRandom(seed);
+        cluster.onCommit = view -> {
+            Invariants.check(previousView, view);
+            previousView = view;
         };
         for (int step = 0; step < 40; step++) {
-            runRandomStep(chance);
-            if (chance.nextInt(3) > 0) {
-                cluster.advance(Duration.ofMillis(chance.nextInt(8_000)));
+            runRandomStep(random);
+            if (random.nextInt(3) > 0) {
+                cluster.advance(Duration.ofMillis(random.nextInt(8_000)));
             }
         }
         heal();
@@ -66,20 +66,20 @@ class FaultsTest {
 
     private List<?> orders() {
         return cluster.nodes.values().stream()
-                .map(node -> node.told.orElseThrow())
-                .map(told -> List.of(told.tasks(), told.network(), told.managers()))
+                .map(node -> node.lastOrders.orElseThrow())
+                .map(nodeOrders -> List.of(nodeOrders.tasks(), nodeOrders.network(), nodeOrders.managers()))
                 .toList();
     }
 
-    private void runRandomStep(SplittableRandom chance) {
+    private void runRandomStep(SplittableRandom random) {
         List<Service> services = List.copyOf(cluster.view.services().all());
         Optional<Service> some =
-                services.isEmpty() ? Optional.empty() : Optional.of(services.get(chance.nextInt(services.size())));
+                services.isEmpty() ? Optional.empty() : Optional.of(services.get(random.nextInt(services.size())));
         List<FakeNode> nodes = List.copyOf(cluster.nodes.values());
-        FakeNode node = nodes.get(chance.nextInt(nodes.size()));
-        switch (chance.nextInt(13)) {
-            case 0, 1 -> createRandomService(chance);
-            case 2, 3, 4 -> some.ifPresent(service -> updateRandomly(service, chance));
+        FakeNode node = nodes.get(random.nextInt(nodes.size()));
+        switch (random.nextInt(13)) {
+            case 0, 1 -> createRandomService(random);
+            case 2, 3, 4 -> some.ifPresent(service -> updateRandomly(service, random));
             case 5 -> {
                 if (services.size() > 3) {
                     some.ifPresent(service -> cluster.submit(new Command.RemoveService(service.id())));
@@ -87,18 +87,18 @@ class FaultsTest {
             }
             case 6 -> node.isUp = false;
             case 7, 8 -> reconnectIfDown(node);
-            case 9 -> cluster.updateNode(node.id, Node.Availability.values()[chance.nextInt(3)]);
-            case 10 -> crashRandomTask(node, chance);
+            case 9 -> cluster.updateNode(node.id, Node.Availability.values()[random.nextInt(3)]);
+            case 10 -> crashRandomTask(node, random);
             case 11 -> cluster.changeLeader();
             case 12 -> {
-                cluster.fate = chance.nextBoolean() ? FakeCluster.CommitOutcome.LOST : FakeCluster.CommitOutcome.UNHEARD;
-                if (chance.nextBoolean()) {
-                    createRandomService(chance);
+                cluster.nextCommitOutcome = random.nextBoolean() ? FakeCluster.CommitOutcome.LOST : FakeCluster.CommitOutcome.UNHEARD;
+                if (random.nextBoolean()) {
+                    createRandomService(random);
                 } else {
-                    crashRandomTask(node, chance);
+                    crashRandomTask(node, random);
                     cluster.settle();
                 }
-                if (chance.nextBoolean()) {
+                if (random.nextBoolean()) {
                     cluster.changeLeader();
                 }
             }
@@ -106,25 +106,25 @@ class FaultsTest {
         }
     }
 
-    private void createRandomService(SplittableRandom chance) {
-        names++;
-        String order = chance.nextBoolean() ? "first" : "stop";
-        String name = order + names;
-        String more = (order.equals("first") ? FIRST : STOP) + (chance.nextBoolean() ? PORT : "");
+    private void createRandomService(SplittableRandom random) {
+        serviceCount++;
+        String order = random.nextBoolean() ? "first" : "stop";
+        String name = order + serviceCount;
+        String more = (order.equals("first") ? START_FIRST : STOP_FIRST) + (random.nextBoolean() ? PORT : "");
         cluster.tryCreate(
-                chance.nextInt(4) == 0
+                random.nextInt(4) == 0
                         ? FakeCluster.spec(name, "web:1", "{\"Global\": {}}", more)
-                        : FakeCluster.replicatedSpec(name, chance.nextInt(6), "web:1", more));
+                        : FakeCluster.replicatedSpec(name, random.nextInt(6), "web:1", more));
     }
 
-    private void updateRandomly(Service service, SplittableRandom chance) {
-        String image = (chance.nextInt(5) == 0 ? "bad:" : "web:") + chance.nextInt(3);
-        cluster.update(service.id(), spec(service, image, chance.nextInt(6), chance.nextBoolean() ? PORT : ""));
+    private void updateRandomly(Service service, SplittableRandom random) {
+        String image = (random.nextInt(5) == 0 ? "bad:" : "web:") + random.nextInt(3);
+        cluster.update(service.id(), spec(service, image, random.nextInt(6), random.nextBoolean() ? PORT : ""));
     }
 
     private static ServiceSpec spec(Service service, String image, int replicas, String ports) {
         String name = service.spec().name();
-        String more = (name.startsWith("first") ? FIRST : STOP) + ports;
+        String more = (name.startsWith("first") ? START_FIRST : STOP_FIRST) + ports;
         return service.spec().mode() instanceof Mode.Global
                 ? FakeCluster.spec(name, image, "{\"Global\": {}}", more)
                 : FakeCluster.replicatedSpec(name, replicas, image, more);
@@ -136,13 +136,13 @@ class FaultsTest {
         }
     }
 
-    private void crashRandomTask(FakeNode node, SplittableRandom chance) {
+    private void crashRandomTask(FakeNode node, SplittableRandom random) {
         List<Task> tasks = cluster.view.tasksOn(node.id).stream()
                 .filter(Task::isLive)
                 .filter(Task::isAssigned)
                 .toList();
         if (node.isUp && !tasks.isEmpty()) {
-            node.crashTask(tasks.get(chance.nextInt(tasks.size())).id(), cluster.now);
+            node.crashTask(tasks.get(random.nextInt(tasks.size())).id(), cluster.now);
             cluster.deliver(new ManagerEvent.Reported(node.id, node.session, node.allReports()));
         }
     }
@@ -171,11 +171,11 @@ class FaultsTest {
                             case Mode.ReplicatedJob _, Mode.GlobalJob _ -> 0;
                         })
                 .allMatch(task -> FakeCluster.image(task, cluster.view).equals(image));
-        long really =
+        long runningOnNodes =
                 cluster.nodes.values().stream().mapToLong(FakeNode::runningCount).sum();
-        assertThat(really)
+        assertThat(runningOnNodes)
                 .isEqualTo(cluster.view.services().all().stream()
-                        .mapToLong(each -> cluster.runningTasks(each.id()).size())
+                        .mapToLong(anyService -> cluster.runningTasks(anyService.id()).size())
                         .sum());
         service.updateStatus()
                 .ifPresent(status -> assertThat(status.state())

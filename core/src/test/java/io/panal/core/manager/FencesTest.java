@@ -125,11 +125,11 @@ class FencesTest {
     @Test
     void anUpdateWaitsForATaskThatDoesNotStop() {
         Task old = startTask(FENCED);
-        nodeOf(old).ends = false;
+        nodeOf(old).stopsTasks = false;
         cluster.update(
                 old.serviceId(), spec(FENCED, "node.role!=manager", "{\"Type\": \"tmpfs\", \"Target\": \"/t\"}"));
         assertThat(advanceSeconds(200).runningTasks(old.serviceId())).isEmpty();
-        nodeOf(old).ends = true;
+        nodeOf(old).stopsTasks = true;
         assertThat(advanceSeconds(3).runningTasks(old.serviceId())).hasSize(1);
     }
 
@@ -187,7 +187,7 @@ class FencesTest {
         LeaseRequest request = nodeOf(task).leaseRequest().orElseThrow();
         nodeOf(task).isUp = false;
         advanceSeconds(2).effects.clear();
-        cluster.fate = FakeCluster.CommitOutcome.LOST;
+        cluster.nextCommitOutcome = FakeCluster.CommitOutcome.LOST;
         for (FakeNode node : List.of(nodeOf(task), cluster.nodes.get(FakeCluster.MANAGER))) {
             cluster.deliver(new ManagerEvent.LeasesRequested(node.id, node.session, request));
             assertThat(advanceSeconds(2).effects).noneMatch(ManagerEffect.Grant.class::isInstance);

@@ -36,8 +36,8 @@ class GrantsTest {
         swarm.putUser("ana", "shop", "");
     }
 
-    private void grant(String words) {
-        swarm.putUser("ana", "shop", "'Features':[%s]".formatted(words.replaceAll("[a-z-]+", "'$0'")));
+    private void grant(String features) {
+        swarm.putUser("ana", "shop", "'Features':[%s]".formatted(features.replaceAll("[a-z-]+", "'$0'")));
     }
 
     private void assertRequiresGrants(String grants, String spec) {

@@ -50,7 +50,7 @@ class GuestsTest {
     }
 
     private NetworkOrders orders(Id<Node> node) {
-        return cluster.nodes.get(node).told.orElseThrow().network();
+        return cluster.nodes.get(node).lastOrders.orElseThrow().network();
     }
 
     private Optional<NetworkOrders.Overlay> overlay(Id<Node> node, String name) {

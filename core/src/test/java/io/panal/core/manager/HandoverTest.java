@@ -20,7 +20,7 @@ class HandoverTest {
 
     private final FakeCluster cluster = FakeCluster.of(3);
     private final Id<Service> web = cluster.create(FakeCluster.replicatedSpec("web", 4, "web:1", PORT));
-    private final FakeNode silent = node("node1");
+    private final FakeNode unresponsiveNode = node("node1");
 
     private FakeNode node(String id) {
         return cluster.nodes.get(new Id<>(id));
@@ -49,7 +49,7 @@ class HandoverTest {
     }
 
     private TaskState desiredStateInOrders(Task task) {
-        return nodeOf(task).told.orElseThrow().tasks().stream()
+        return nodeOf(task).lastOrders.orElseThrow().tasks().stream()
                 .filter(order -> order.task().equals(task.id()))
                 .map(Assignment::desired)
                 .findFirst()
@@ -57,7 +57,7 @@ class HandoverTest {
     }
 
     private void acknowledge(FakeNode node) {
-        long generation = node.told.orElseThrow().generation();
+        long generation = node.lastOrders.orElseThrow().generation();
         cluster.deliver(new ManagerEvent.Connected(node.id, node.session, generation));
         cluster.settle();
     }
@@ -75,12 +75,12 @@ class HandoverTest {
     @Test
     void anOldTaskKeepsRunningUntilTheLastNodeAcknowledges() {
         cluster.settle();
-        silent.acknowledges = false;
+        unresponsiveNode.acknowledges = false;
         scaleDown();
         cluster.advance(Duration.ofSeconds(3));
         assertThat(drainingTasks()).hasSize(1);
 
-        acknowledge(silent);
+        acknowledge(unresponsiveNode);
 
         assertThat(drainingTasks()).isEmpty();
     }
@@ -88,11 +88,11 @@ class HandoverTest {
     @Test
     void anAcknowledgementOfPreviousOrdersIsNotEnough() {
         cluster.settle();
-        silent.acknowledges = false;
-        long previous = silent.told.orElseThrow().generation();
+        unresponsiveNode.acknowledges = false;
+        long previous = unresponsiveNode.lastOrders.orElseThrow().generation();
         scaleDown();
 
-        cluster.deliver(new ManagerEvent.Connected(silent.id, silent.session, previous));
+        cluster.deliver(new ManagerEvent.Connected(unresponsiveNode.id, unresponsiveNode.session, previous));
         cluster.settle();
 
         assertThat(drainingTasks()).hasSize(1);
@@ -101,7 +101,7 @@ class HandoverTest {
     @Test
     void theWaitForAnAcknowledgementTimesOut() {
         cluster.settle();
-        silent.acknowledges = false;
+        unresponsiveNode.acknowledges = false;
         scaleDown();
 
         cluster.advance(Duration.ofSeconds(10));
@@ -115,9 +115,9 @@ class HandoverTest {
     @Test
     void aNodeThatIsDownIsNotWaitedFor() {
         cluster.settle();
-        silent.isUp = false;
+        unresponsiveNode.isUp = false;
         cluster.advance(Duration.ofSeconds(20));
-        assertThat(cluster.view.nodes().require(silent.id).status().state()).isEqualTo(Node.State.DOWN);
+        assertThat(cluster.view.nodes().require(unresponsiveNode.id).status().state()).isEqualTo(Node.State.DOWN);
         scaleDown(1);
 
         cluster.advance(Duration.ofSeconds(1));
@@ -128,7 +128,7 @@ class HandoverTest {
     @Test
     void aNewLeaderWaitsForItsOwnAcknowledgements() {
         cluster.settle();
-        silent.acknowledges = false;
+        unresponsiveNode.acknowledges = false;
         scaleDown();
         cluster.changeLeader();
         cluster.settle();
@@ -141,7 +141,7 @@ class HandoverTest {
 
     /// The service's addresses in the orders of the other nodes.
     private List<String> endpointsAt(FakeNode node) {
-        return node("node2").told.orElseThrow().network().overlays().getFirst().peers().stream()
+        return node("node2").lastOrders.orElseThrow().network().overlays().getFirst().peers().stream()
                 .filter(peer -> peer.host().equals(node.address))
                 .map(NetworkOrders.Peer::ip)
                 .toList();
@@ -150,29 +150,29 @@ class HandoverTest {
     @Test
     void aLostNodesEndpointsAreRemovedOnceItsTasksAreReplaced() {
         cluster.settle();
-        List<String> before = endpointsAt(silent);
+        List<String> before = endpointsAt(unresponsiveNode);
         assertThat(before).as("its own and its tasks'").hasSizeGreaterThan(1);
 
-        silent.isUp = false;
+        unresponsiveNode.isUp = false;
         cluster.advance(Duration.ofSeconds(4));
-        assertThat(endpointsAt(silent)).as("while it is merely silent").isEqualTo(before);
+        assertThat(endpointsAt(unresponsiveNode)).as("while it is merely silent").isEqualTo(before);
 
         cluster.advance(Duration.ofSeconds(20));
-        assertThat(endpointsAt(silent)).as("its own alone").hasSize(1);
+        assertThat(endpointsAt(unresponsiveNode)).as("its own alone").hasSize(1);
     }
 
     @Test
     void tasksOfAHostThatShutsDownKeepTheirConnectionsWhileTheyStop() {
         cluster.settle();
-        List<String> before = endpointsAt(silent);
-        silent.isUp = false;
+        List<String> before = endpointsAt(unresponsiveNode);
+        unresponsiveNode.isUp = false;
 
-        cluster.submit(new Command.PartNode(silent.id));
+        cluster.submit(new Command.PartNode(unresponsiveNode.id));
         cluster.advance(Duration.ofSeconds(14));
 
-        assertThat(endpointsAt(silent)).isEqualTo(before);
+        assertThat(endpointsAt(unresponsiveNode)).isEqualTo(before);
         assertThat(node("node2")
-                        .told
+                        .lastOrders
                         .orElseThrow()
                         .network()
                         .overlays()
@@ -183,6 +183,6 @@ class HandoverTest {
                 .hasSize(4)
                 .noneMatch(task -> before.contains(task.ip()));
         cluster.advance(Duration.ofSeconds(2));
-        assertThat(endpointsAt(silent)).hasSizeLessThan(before.size());
+        assertThat(endpointsAt(unresponsiveNode)).hasSizeLessThan(before.size());
     }
 }

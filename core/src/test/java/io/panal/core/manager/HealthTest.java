@@ -219,7 +219,7 @@ class HealthTest {
     void aRemovedServiceThatKeepsRunningIsAProblem() {
         Id<Service> web = cluster.create(FakeCluster.replicatedSpec("web", 1, "web"));
         cluster.advance(Duration.ofSeconds(10));
-        cluster.nodes.values().forEach(node -> node.ends = false);
+        cluster.nodes.values().forEach(node -> node.stopsTasks = false);
         cluster.submit(new Command.RemoveService(web));
         cluster.advance(Duration.ofSeconds(30));
 

@@ -115,7 +115,7 @@ class HostWishesTest {
         three.advance(Duration.ofSeconds(30));
         assertThat(three.runningTasks(web)).hasSize(3);
         assertThat(three.nodes.values().stream()
-                        .flatMap(node -> node.told.orElseThrow().tasks().stream())
+                        .flatMap(node -> node.lastOrders.orElseThrow().tasks().stream())
                         .filter(order -> order.desired() == TaskState.RUNNING)
                         .flatMap(order -> order.extensions().stream())
                         .map(extensions -> extensions.hooks().preStart().size()))
@@ -131,7 +131,7 @@ class HostWishesTest {
     }
 
     private ServiceHostOptions hostOptionsOfTheOnlyTask() {
-        return cluster.nodes.get(MANAGER).told.orElseThrow().tasks().stream()
+        return cluster.nodes.get(MANAGER).lastOrders.orElseThrow().tasks().stream()
                 .filter(order -> order.desired() == TaskState.RUNNING)
                 .flatMap(order -> order.extensions().stream())
                 .map(TaskExtensions::host)

@@ -92,45 +92,45 @@ final class Invariants {
     }
 
     private static void assertUniqueAddresses(View view) {
-        List<String> given = new ArrayList<>();
+        List<String> allocations = new ArrayList<>();
         for (Task task : view.tasks().all()) {
             if (!task.isReleased()) {
                 task.networksAttachments()
-                        .forEach(attachment -> given.add(attachment.network().value() + attachment.addresses()));
+                        .forEach(attachment -> allocations.add(attachment.network().value() + attachment.addresses()));
             }
         }
         view.nodes()
                 .all()
                 .forEach(node -> node.attachments()
-                        .forEach(attachment -> given.add(attachment.network().value() + attachment.addresses())));
+                        .forEach(attachment -> allocations.add(attachment.network().value() + attachment.addresses())));
         view.guests()
                 .all()
                 .forEach(guest ->
-                        given.add(guest.network().value() + guest.attachment().addresses()));
+                        allocations.add(guest.network().value() + guest.attachment().addresses()));
         for (Service service : view.services().all()) {
             service.endpoint()
                     .virtualIps()
-                    .forEach(vip -> given.add(vip.networkId().value() + "[" + vip.addr() + "]"));
+                    .forEach(vip -> allocations.add(vip.networkId().value() + "[" + vip.addr() + "]"));
         }
         for (Network network : view.networks().all()) {
             network.allocation().ifPresent(allocation -> {
-                given.add("vxlan" + allocation.vxlanId());
+                allocations.add("vxlan" + allocation.vxlanId());
                 if (!network.departing()) {
-                    allocation.subnets().forEach(subnet -> given.add(subnet.subnet()));
+                    allocation.subnets().forEach(subnet -> allocations.add(subnet.subnet()));
                 }
             });
         }
-        assertThat(given).doesNotHaveDuplicates();
+        assertThat(allocations).doesNotHaveDuplicates();
     }
 
     private static void assertUniquePorts(View view) {
-        List<String> given = new ArrayList<>();
+        List<String> publishedPorts = new ArrayList<>();
         for (Service service : view.services().all()) {
             for (PortConfig port : service.endpoint().ports()) {
-                given.add(port.protocol() + " " + port.publishedPort());
+                publishedPorts.add(port.protocol() + " " + port.publishedPort());
             }
         }
-        assertThat(given).doesNotHaveDuplicates();
+        assertThat(publishedPorts).doesNotHaveDuplicates();
     }
 
     private static void assertTaskStatesOnlyAdvance(View before, View after) {

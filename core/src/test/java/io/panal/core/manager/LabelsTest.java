@@ -32,7 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Labels that several services give one volume, and labels that an earlier release has stored.
 class LabelsTest {
-    private static final String DUMP = "backup.to=offsite backup.schedule=@daily backup.dump=pg_dump";
+    private static final String BACKUP_LABELS = "backup.to=offsite backup.schedule=@daily backup.dump=pg_dump";
 
     private final FakeCluster cluster = FakeCluster.of(1);
 
@@ -78,7 +78,7 @@ class LabelsTest {
     @ParameterizedTest
     @CsvSource({"backup.by=pause,it must be dump", "backup.dump=true,it has two values"})
     void aReaderCannotContradictTheWriter(String label, String reason) {
-        cluster.create(specWithVolume("db", DUMP));
+        cluster.create(specWithVolume("db", BACKUP_LABELS));
 
         assertThat(cluster.tryCreate(specWithVolume("reader", label)).toString()).contains(reason, "service db");
         assertThat(cluster.view.serviceNamed("reader")).isEmpty();
@@ -86,12 +86,12 @@ class LabelsTest {
 
     @Test
     void aSharedLabelCanChangeServiceByServiceAndIsAProblemMeanwhile() {
-        Id<Service> db = cluster.create(specWithVolume("db", DUMP));
-        Id<Service> reader = cluster.create(specWithVolume("reader", DUMP));
+        Id<Service> db = cluster.create(specWithVolume("db", BACKUP_LABELS));
+        Id<Service> reader = cluster.create(specWithVolume("reader", BACKUP_LABELS));
 
-        assertThat(cluster.update(db, specWithVolume("db", DUMP + "all")).toString()).contains("until service reader");
+        assertThat(cluster.update(db, specWithVolume("db", BACKUP_LABELS + "all")).toString()).contains("until service reader");
         assertThat(problems()).singleElement().asString().contains("two values");
-        cluster.update(reader, specWithVolume("reader", DUMP + "all"));
+        cluster.update(reader, specWithVolume("reader", BACKUP_LABELS + "all"));
         assertThat(problems()).isEmpty();
     }
 
@@ -99,8 +99,8 @@ class LabelsTest {
     @ValueSource(
             strings = {"backup.by=pause", "backups.to=offsite", "backup.timezone=Mars/Olympus", "backup.keep=some"})
     void aStoredInvalidLabelIsAProblemThatStopsNeitherBackupsNorUpdates(String label) {
-        cluster.create(specWithVolume("db", DUMP));
-        Id<Service> reader = cluster.create(specWithVolume("reader", DUMP));
+        cluster.create(specWithVolume("db", BACKUP_LABELS));
+        Id<Service> reader = cluster.create(specWithVolume("reader", BACKUP_LABELS));
 
         storeUnchecked(reader, specWithVolume("reader", label));
 

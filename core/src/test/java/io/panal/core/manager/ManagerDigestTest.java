@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Services that name their image by its tag alone.
 class ManagerDigestTest {
-    private static final String FIRST = "sha256:1";
-    private static final String SECOND = "sha256:2";
+    private static final String FIRST_DIGEST = "sha256:1";
+    private static final String SECOND_DIGEST = "sha256:2";
 
     private final FakeCluster cluster = FakeCluster.of(1);
 
@@ -40,7 +40,7 @@ class ManagerDigestTest {
 
     private List<String> digestsInOrders() {
         return cluster.nodes.values().stream()
-                .flatMap(node -> node.told.stream())
+                .flatMap(node -> node.lastOrders.stream())
                 .flatMap(orders -> orders.tasks().stream())
                 .filter(order -> order.desired() == TaskState.RUNNING)
                 .map(Assignment::managerDigest)
@@ -49,20 +49,20 @@ class ManagerDigestTest {
 
     @Test
     void aNewBuildAloneReplacesNoTaskButLaterTasksGetIt() {
-        Id<Service> web = create(replicatedSpec("web", 1, "app"), FIRST);
+        Id<Service> web = create(replicatedSpec("web", 1, "app"), FIRST_DIGEST);
         Id<Task> task = cluster.runningTasks(web).getFirst().id();
-        assertThat(digestsInOrders()).containsExactly(FIRST);
+        assertThat(digestsInOrders()).containsExactly(FIRST_DIGEST);
 
-        update(web, replicatedSpec("web", 2, "app"), false, SECOND);
+        update(web, replicatedSpec("web", 2, "app"), false, SECOND_DIGEST);
 
         assertThat(cluster.runningTasks(web)).extracting(Task::id).contains(task);
-        assertThat(digestsInOrders()).containsExactly(SECOND, SECOND);
+        assertThat(digestsInOrders()).containsExactly(SECOND_DIGEST, SECOND_DIGEST);
     }
 
     @ParameterizedTest
-    @CsvSource({"app, " + FIRST, "other, ''"})
+    @CsvSource({"app, " + FIRST_DIGEST, "other, ''"})
     void aManagerWithoutTheImageKeepsTheDigestOfTheSameTagOnly(String image, String digest) {
-        Id<Service> web = create(replicatedSpec("web", 1, "app"), FIRST);
+        Id<Service> web = create(replicatedSpec("web", 1, "app"), FIRST_DIGEST);
 
         update(web, withVariable(image), false, "");
 
@@ -75,24 +75,24 @@ class ManagerDigestTest {
 
     @Test
     void aRollbackReturnsToThePreviousBuildThoughNoTaskRunsIt() {
-        Id<Service> web = create(replicatedSpec("web", 0, "app"), FIRST);
-        update(web, withVariable("app"), false, SECOND);
-        assertThat(NeededImages.of(cluster.view)).contains(FIRST, SECOND);
+        Id<Service> web = create(replicatedSpec("web", 0, "app"), FIRST_DIGEST);
+        update(web, withVariable("app"), false, SECOND_DIGEST);
+        assertThat(NeededImages.of(cluster.view)).contains(FIRST_DIGEST, SECOND_DIGEST);
 
-        update(web, withVariable("app"), true, SECOND);
+        update(web, withVariable("app"), true, SECOND_DIGEST);
         update(web, replicatedSpec("web", 1, "app"), false, "");
 
-        assertThat(digestsInOrders()).containsExactly(FIRST);
+        assertThat(digestsInOrders()).containsExactly(FIRST_DIGEST);
     }
 
     @ParameterizedTest
     @CsvSource({
-        "app:latest@" + FIRST + ", true",
-        "app:latest@" + SECOND + ", false",
-        "other:latest@" + FIRST + ", false"
+        "app:latest@" + FIRST_DIGEST + ", true",
+        "app:latest@" + SECOND_DIGEST + ", false",
+        "other:latest@" + FIRST_DIGEST + ", false"
     })
     void pinningTheDigestThatATaskAlreadyRunsDoesNotReplaceTheTask(String pinned, boolean stays) {
-        cluster.nodes.values().forEach(node -> node.imageDigest = FIRST);
+        cluster.nodes.values().forEach(node -> node.imageDigest = FIRST_DIGEST);
         Id<Service> web = create(replicatedSpec("web", 1, "app"), "");
         Id<Task> task = cluster.runningTasks(web).getFirst().id();
 

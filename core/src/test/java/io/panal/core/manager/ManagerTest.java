@@ -85,7 +85,7 @@ class ManagerTest {
         cluster.create(replicatedSpec("web", 1, "web:1"));
 
         assertThat(cluster.log).hasSize(before + 1);
-        assertThat(cluster.nodes.get(MANAGER).told.orElseThrow().tasks()).hasSize(1);
+        assertThat(cluster.nodes.get(MANAGER).lastOrders.orElseThrow().tasks()).hasSize(1);
     }
 
     @Test
@@ -313,7 +313,7 @@ class ManagerTest {
                 .containsExactly(30000);
         var overlay = cluster.nodes
                 .get(WORKER)
-                .told
+                .lastOrders
                 .orElseThrow()
                 .network()
                 .overlays()
@@ -358,7 +358,7 @@ class ManagerTest {
         Id<Service> web = cluster.create(replicatedSpec("web", 2, "web:1"));
         cluster.settle();
 
-        cluster.fate = fate;
+        cluster.nextCommitOutcome = fate;
         assertThat(cluster.update(web, replicatedSpec("web", 4, "web:1"))).isInstanceOf(Response.Unavailable.class);
         cluster.advance(Duration.ofSeconds(2));
 
@@ -371,7 +371,7 @@ class ManagerTest {
     @Test
     void anOversizedBatchIsRetriedInSmallerBatches() {
         FakeCluster cluster = FakeCluster.of(3);
-        cluster.largestBatch = 40;
+        cluster.batchChangesMax = 40;
 
         for (int tries = 0; cluster.view.serviceNamed("web").isEmpty() && tries < 10; tries++) {
             cluster.tryCreate(replicatedSpec("web", 200, "web:1"));
@@ -388,7 +388,7 @@ class ManagerTest {
         Id<Service> web = cluster.create(replicatedSpec("web", 2, "web:1"));
         cluster.settle();
 
-        cluster.largestBatch = 0;
+        cluster.batchChangesMax = 0;
 
         assertThat(cluster.update(web, replicatedSpec("web", 4, "web:1"))).isEqualTo(Responses.TOO_LARGE);
     }
@@ -396,7 +396,7 @@ class ManagerTest {
     @Test
     void anOversizedChangeFailsWithoutFailingTheRestOfItsBatch() {
         FakeCluster cluster = FakeCluster.of(1);
-        cluster.largestEntryBytes = 50_000;
+        cluster.entryBytesMax = 50_000;
         String large = ", \"Labels\": {\"x\": \"%s\"}".formatted("x".repeat(60_000));
         List<Response> responses = cluster.submitConcurrently(Stream.of(
                         replicatedSpec("first", 1, "web:1"),
@@ -419,7 +419,7 @@ class ManagerTest {
     @Test
     void aNodeWithAnOversizedDescriptionDoesNotBlockOtherNodes() {
         FakeCluster cluster = FakeCluster.of(2);
-        cluster.largestEntryBytes = 50_000;
+        cluster.entryBytesMax = 50_000;
 
         cluster.connectNode(new Id<>("node1"), "192.168.0.2", Map.of("x", "x".repeat(60_000)));
         cluster.advance(Duration.ofSeconds(2));

@@ -27,7 +27,7 @@ class MixedReleasesTest {
     private record Wish(String name, @Since("0.3.0") String schedule) {}
 
     static Change node(String name, String release) {
-        var said = new Node.Description(
+        var description = new Node.Description(
                 name,
                 new TaskSpec.Platform("x86_64", "linux"),
                 new TaskSpec.Resources(1, 1, List.of()),
@@ -35,7 +35,7 @@ class MixedReleasesTest {
                 new Node.TlsInfo("", "", ""),
                 List.of());
         return new Change.Put(
-                Node.create(new Id<>(name), Node.Role.WORKER, "").markReady(said, ""));
+                Node.create(new Id<>(name), Node.Role.WORKER, "").markReady(description, ""));
     }
 
     private static View swarm(String... releases) {

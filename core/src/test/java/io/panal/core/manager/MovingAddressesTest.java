@@ -46,7 +46,7 @@ class MovingAddressesTest {
     private void report(int node, AddressReport.State... states) {
         var interfaces =
                 List.of("192.0.2.10%d/24".formatted(node), "2001:db8::10%d/64".formatted(node), "}\n/0", "::::/999");
-        cluster.report = Optional.of(new Membership.Report("", Optional.empty(), Optional.empty(), "", "")
+        cluster.membershipReport = Optional.of(new Membership.Report("", Optional.empty(), Optional.empty(), "", "")
                 .withAddresses(new AddressReport(interfaces, List.of(states))));
         cluster.reconnect(cluster.nodes.get(new Id<Node>("node" + node)));
         cluster.settle();
@@ -75,7 +75,7 @@ class MovingAddressesTest {
         return cluster.settle()
                 .nodes
                 .get(new Id<Node>("node" + node))
-                .told
+                .lastOrders
                 .orElseThrow()
                 .network()
                 .addresses();
@@ -112,7 +112,7 @@ class MovingAddressesTest {
 
     @Test
     void aManagerOfThePreviousReleasePreventsAddresses() {
-        cluster.report = Optional.of(new Membership.Report("", Optional.empty(), Optional.empty(), "", ""));
+        cluster.membershipReport = Optional.of(new Membership.Report("", Optional.empty(), Optional.empty(), "", ""));
         cluster.reconnect(cluster.nodes.get(FakeCluster.MANAGER));
         cluster.settle();
 

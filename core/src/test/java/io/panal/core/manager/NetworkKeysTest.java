@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class NetworkKeysTest {
-    private static final Duration PERIOD = Duration.ofMinutes(2);
+    private static final Duration ROTATION_PERIOD = Duration.ofMinutes(2);
 
     private static Command.CreateNetwork network(String name, Map<String, String> options) {
         return new Command.CreateNetwork(
@@ -30,7 +30,7 @@ class NetworkKeysTest {
     }
 
     private static FakeCluster clusterWithEncryptedNetwork() {
-        FakeCluster cluster = FakeCluster.of(2, new Manager(Limits.DEFAULT.withKeyPeriod(PERIOD)));
+        FakeCluster cluster = FakeCluster.of(2, new Manager(Limits.DEFAULT.withKeyPeriod(ROTATION_PERIOD)));
         cluster.submit(network("safe", Map.of("encrypted", "")));
         cluster.submit(network("plain", Map.of()));
         cluster.create(
@@ -45,7 +45,7 @@ class NetworkKeysTest {
 
     private static List<NetworkOrders.Overlay> overlaysInOrders(FakeCluster cluster, String network) {
         return cluster.nodes.values().stream()
-                .flatMap(node -> node.told.orElseThrow().network().overlays().stream())
+                .flatMap(node -> node.lastOrders.orElseThrow().network().overlays().stream())
                 .filter(overlay -> overlay.name().equals(network))
                 .toList();
     }
@@ -73,7 +73,7 @@ class NetworkKeysTest {
             Network.KeyRing before = encryptionKeys(cluster);
             present.add(before.currentKey());
             before.keys().forEach(key -> secrets.add(key.secret()));
-            cluster.advance(PERIOD.plusSeconds(6));
+            cluster.advance(ROTATION_PERIOD.plusSeconds(6));
 
             assertThat(encryptionKeys(cluster).currentKey()).isEqualTo(before.keys().getLast());
             assertThat(encryptionKeys(cluster).keys()).hasSize(3).contains(before.currentKey());
@@ -106,7 +106,7 @@ class NetworkKeysTest {
         FakeCluster cluster = clusterWithEncryptedNetwork();
         View before = cluster.view;
         int logged = cluster.log.size();
-        cluster.advance(PERIOD.plusSeconds(6));
+        cluster.advance(ROTATION_PERIOD.plusSeconds(6));
         Network safe = cluster.view.networks().require(new Id<>("safe"));
 
         for (Network.Key key : encryptionKeys(cluster).keys()) {

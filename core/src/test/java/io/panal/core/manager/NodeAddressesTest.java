@@ -22,7 +22,7 @@ class NodeAddressesTest {
         cluster.settle();
         return cluster.nodes
                 .get(new Id<Node>("node1"))
-                .told
+                .lastOrders
                 .orElseThrow()
                 .network()
                 .nodes();
@@ -32,7 +32,7 @@ class NodeAddressesTest {
     void aNodeHasAPeersAddressesFromAdmissionToRemovalWithoutASharedNetwork() {
         for (Network network : cluster.nodes
                 .get(new Id<Node>("node1"))
-                .told
+                .lastOrders
                 .orElseThrow()
                 .network()
                 .known()) {

@@ -45,7 +45,7 @@ class PartialLooksTest {
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(ints = {1, 2, 3, 4, 5, 6})
     void updatesCompleteAndNetworkOrdersAreCorrectUnderRandomFaults(int seed) {
-        Random chance = new Random(seed);
+        Random random = new Random(seed);
         byte[] network = "{\"Name\": \"net\", \"Driver\": \"overlay\"}".getBytes(StandardCharsets.UTF_8);
         cluster.submit(new Command.CreateNetwork(new Id<>("net"), Codec.JSON.read(network, Network.NetworkSpec.class)));
         String order = seed % 2 == 0 ? "start-first" : "stop-first";
@@ -53,13 +53,13 @@ class PartialLooksTest {
         Id<Service> global = cluster.create(web(8001, "{\"Global\": {}}", 0, order));
         int image = 0;
         for (int round = 0; round < 60; round++) {
-            FakeNode node = cluster.nodes.get(new Id<Node>("node" + (1 + chance.nextInt(WORKERS))));
-            switch (chance.nextInt(12)) {
-                case 0 -> cluster.update(replicated, web(8000, replicas(1 + chance.nextInt(40)), ++image, order));
+            FakeNode node = cluster.nodes.get(new Id<Node>("node" + (1 + random.nextInt(WORKERS))));
+            switch (random.nextInt(12)) {
+                case 0 -> cluster.update(replicated, web(8000, replicas(1 + random.nextInt(40)), ++image, order));
                 case 1 -> cluster.update(global, web(8001, "{\"Global\": {}}", ++image, order));
                 case 2 -> cluster.updateNode(node.id, Node.Availability.DRAIN);
                 case 3, 4 -> cluster.updateNode(node.id, Node.Availability.ACTIVE);
-                case 5 -> cluster.fate = chance.nextBoolean() ? FakeCluster.CommitOutcome.LOST : FakeCluster.CommitOutcome.UNHEARD;
+                case 5 -> cluster.nextCommitOutcome = random.nextBoolean() ? FakeCluster.CommitOutcome.LOST : FakeCluster.CommitOutcome.UNHEARD;
                 case 6 ->
                     cluster.view.tasksOn(node.id).stream()
                             .filter(task -> task.isLive() && task.status().state() == TaskState.RUNNING)
@@ -80,12 +80,12 @@ class PartialLooksTest {
                     .allMatch(task ->
                             task.origin().revision().equals(cluster.service(id).revision()));
         }
-        List<NetworkOrders> followed = networks();
+        List<NetworkOrders> incrementalOrders = networks();
         List<Task> running =
                 cluster.view.tasks().all().stream().filter(Task::isLive).toList();
         cluster.changeLeader();
         cluster.advance(Duration.ofSeconds(2));
-        assertThat(networks()).isEqualTo(followed);
+        assertThat(networks()).isEqualTo(incrementalOrders);
         assertThat(cluster.view.tasks().all().stream().filter(Task::isLive).map(Task::id))
                 .containsExactlyElementsOf(running.stream().map(Task::id).toList());
     }
@@ -105,7 +105,7 @@ class PartialLooksTest {
 
     private List<NetworkOrders> networks() {
         return cluster.nodes.values().stream()
-                .map(node -> node.told.orElseThrow().network())
+                .map(node -> node.lastOrders.orElseThrow().network())
                 .toList();
     }
 
@@ -143,7 +143,7 @@ class PartialLooksTest {
         assertThat(cluster.settle()
                         .nodes
                         .get(FakeCluster.MANAGER)
-                        .told
+                        .lastOrders
                         .orElseThrow()
                         .network()
                         .overlays())

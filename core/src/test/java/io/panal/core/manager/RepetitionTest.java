@@ -86,7 +86,7 @@ class RepetitionTest {
 
         cluster.submit(new Command.UpdateConfig(ID, changed, Map.of("colour", "red")));
         // "Out of sequence" would say that the colour was never blue.
-        assertThat(retry(change)).isEqualTo(CommandRetries.UNKNOWN);
+        assertThat(retry(change)).isEqualTo(CommandRetries.OUTCOME_UNKNOWN);
     }
 
     private long version() {

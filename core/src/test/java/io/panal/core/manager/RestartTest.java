@@ -65,7 +65,7 @@ class RestartTest {
         FakeCluster cluster = FakeCluster.of(1);
         Id<Service> job = cluster.create(FakeCluster.spec(
                 "job", "done:1", "{\"ReplicatedJob\": {\"MaxConcurrent\": 2, \"TotalCompletions\": 5}}", ""));
-        cluster.check = view -> assertThat(cluster.liveTasks(job)).hasSizeLessThanOrEqualTo(2);
+        cluster.onCommit = view -> assertThat(cluster.liveTasks(job)).hasSizeLessThanOrEqualTo(2);
 
         cluster.advance(Duration.ofSeconds(10));
 
@@ -206,13 +206,13 @@ class RestartTest {
         Id<Service> web = cluster.create(specWithLongGracePeriod("web:1"));
         cluster.settle();
         Task first = cluster.runningTasks(web).getFirst();
-        cluster.nodes.get(MANAGER).ends = false;
+        cluster.nodes.get(MANAGER).stopsTasks = false;
 
         cluster.update(web, specWithLongGracePeriod("web:2"));
         cluster.advance(Duration.ofSeconds(175));
 
         assertThat(cluster.liveTasks(web)).isNotEmpty().allMatch(task -> task.desiredState() == TaskState.READY);
-        cluster.nodes.get(MANAGER).ends = true;
+        cluster.nodes.get(MANAGER).stopsTasks = true;
         cluster.advance(Duration.ofSeconds(10));
         assertThat(cluster.runningTasks(web)).hasSize(1).noneMatch(task -> task.id().equals(first.id()));
     }
@@ -227,7 +227,7 @@ class RestartTest {
     /// The delay of each task that replaced another, in milliseconds, by the length of its crash loop.
     private static Map<Integer, Long> recordRestartDelays(FakeCluster cluster, Id<Service> service) {
         Map<Integer, Long> delays = new TreeMap<>();
-        cluster.check = view -> view.tasksOf(service)
+        cluster.onCommit = view -> view.tasksOf(service)
                 .forEach(task -> task.pace()
                         .startAfter()
                         .ifPresent(start -> delays.put(

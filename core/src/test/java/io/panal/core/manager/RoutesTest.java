@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Who has a route, what nodes learn of it, and when its certificate is due.
 class RoutesTest {
-    private static final String DIRECTORY = "https://ca.example/dir";
+    private static final String ACME_DIRECTORY = "https://ca.example/dir";
     private static final String PORT =
             ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80, \"PublishedPort\": 443}]}";
     private static final String TRAEFIK = """
@@ -66,7 +66,7 @@ class RoutesTest {
         return cluster.settle()
                 .nodes
                 .get(new Id<Node>("node2"))
-                .told
+                .lastOrders
                 .orElseThrow()
                 .network();
     }
@@ -88,7 +88,7 @@ class RoutesTest {
     }
 
     private Id<Service> deployWithPublicDomain() {
-        setSwarmLabels(Map.of(Label.HTTPS_DIRECTORY.key(), DIRECTORY, Label.HTTPS_ACCEPTED.key(), DIRECTORY));
+        setSwarmLabels(Map.of(Label.HTTPS_DIRECTORY.key(), ACME_DIRECTORY, Label.HTTPS_ACCEPTED.key(), ACME_DIRECTORY));
         return cluster.create(specWithRoutes("shop", "shop.example.com:80"));
     }
 
@@ -97,7 +97,7 @@ class RoutesTest {
                 Optional.of(cluster.now.plus(Duration.ofDays(4))), Optional.of(cluster.now.plus(Duration.ofHours(6))));
         return Certificate.forHost("shop.example.com")
                 .withIssued(
-                        new Certificate.Issued(DIRECTORY, "pem", "CA", cluster.now.plus(Duration.ofDays(6)), renewal));
+                        new Certificate.Issued(ACME_DIRECTORY, "pem", "CA", cluster.now.plus(Duration.ofDays(6)), renewal));
     }
 
     @Test
@@ -171,7 +171,7 @@ class RoutesTest {
         setSwarmLabels(Map.of(Label.HTTPS_ACCEPTED.key(), cluster.view.httpsSettings().directory()));
         assertThat(certificatePlanAfter(Duration.ZERO).obtain()).isEmpty();
 
-        setSwarmLabels(Map.of(Label.HTTPS_DIRECTORY.key(), DIRECTORY, Label.HTTPS_ACCEPTED.key(), DIRECTORY));
+        setSwarmLabels(Map.of(Label.HTTPS_DIRECTORY.key(), ACME_DIRECTORY, Label.HTTPS_ACCEPTED.key(), ACME_DIRECTORY));
 
         assertThat(certificatePlanAfter(Duration.ZERO).obtain()).hasSize(1);
     }
@@ -255,7 +255,7 @@ class RoutesTest {
     @Test
     void aRouteIsUpdatedWhenItsSharedMiddlewareOrAuthServiceChanges() {
         setSwarmLabels(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
-        Supplier<String> told = () -> orders().overlays().getFirst().services().stream()
+        Supplier<String> servicesInOrders = () -> orders().overlays().getFirst().services().stream()
                 .map(service -> service.name()
                         + service.proxyPorts()
                         + service.backends().size()
@@ -273,13 +273,13 @@ class RoutesTest {
         Id<Service> shared = cluster.create(FakeCluster.replicatedSpec("shared", 0, "any", """
                 , "Labels": {"traefik.enable": "true", "traefik.http.middlewares.sso.forwardauth.address": "http://login:4180"}"""));
         cluster.advance(Duration.ofSeconds(20));
-        assertThat(told.get()).contains("service=login", "login[4180]1");
+        assertThat(servicesInOrders.get()).contains("service=login", "login[4180]1");
         assertThat(RouteStatus.all(cluster.view))
                 .extracting(RouteStatus::problem)
                 .containsExactly("");
 
         cluster.submit(new Command.RemoveService(login));
-        assertThat(told.get()).contains("ForwardAuth").doesNotContain("service=login");
+        assertThat(servicesInOrders.get()).contains("ForwardAuth").doesNotContain("service=login");
         assertThat(RouteStatus.all(cluster.view).getFirst().problem()).contains("the auth service login is not found");
         cluster.submit(new Command.RemoveService(shared));
         assertThat(routesWithBackendCounts()).isEmpty();
@@ -290,7 +290,7 @@ class RoutesTest {
         deployWithPublicDomain();
         assertThat(certificatePlanAfter(Duration.ZERO).obtain()).hasSize(1);
 
-        setSwarmLabels(Map.of(Label.HTTPS_ACCEPTED.key(), DIRECTORY));
+        setSwarmLabels(Map.of(Label.HTTPS_ACCEPTED.key(), ACME_DIRECTORY));
 
         assertThat(certificatePlanAfter(Duration.ZERO).obtain()).isEmpty();
     }

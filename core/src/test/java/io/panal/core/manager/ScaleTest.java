@@ -34,12 +34,12 @@ class ScaleTest {
         FakeCluster cluster = FakeCluster.of(0);
         cluster.create(FakeCluster.replicatedSpec("web", 5, "web:1"));
         FakeNode node = cluster.settle().nodes.get(FakeCluster.MANAGER);
-        List<Assignment> before = node.told.orElseThrow().tasks();
+        List<Assignment> before = node.lastOrders.orElseThrow().tasks();
 
         cluster.create(FakeCluster.replicatedSpec("other", 1, "other:1"));
         cluster.settle();
 
-        List<Assignment> after = node.told.orElseThrow().tasks();
+        List<Assignment> after = node.lastOrders.orElseThrow().tasks();
         assertThat(after).hasSize(6);
         assertThat(before).hasSize(5).allMatch(previous -> after.stream().anyMatch(same -> same == previous));
     }

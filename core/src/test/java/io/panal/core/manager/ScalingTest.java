@@ -35,7 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// How the count follows the load, and what it means beside updates, rollbacks and volumes.
 class ScalingTest {
     private static final String ROUTE = "io.panal.https=a.test:80 ";
-    private static final String USUAL = ROUTE + "min=0 max=10 requests=20 idle=60s cooldown=30s";
+    private static final String DEFAULT_LABELS = ROUTE + "min=0 max=10 requests=20 idle=60s cooldown=30s";
 
     private final FakeCluster cluster = FakeCluster.of(2);
     private Id<Service> web = new Id<>("none");
@@ -54,7 +54,7 @@ class ScalingTest {
     }
 
     private static ServiceSpec defaultSpec(String image) {
-        return spec(USUAL, image, "", "");
+        return spec(DEFAULT_LABELS, image, "", "");
     }
 
     private void create() {
@@ -180,7 +180,7 @@ class ScalingTest {
     void aRunningUpdateScalesUpAndNotDown() {
         create();
         reportLoad(60, 6);
-        cluster.update(web, spec(USUAL, "web:2", "", "'UpdateConfig': {'Parallelism': 1, 'Delay': 300000000000},"));
+        cluster.update(web, spec(DEFAULT_LABELS, "web:2", "", "'UpdateConfig': {'Parallelism': 1, 'Delay': 300000000000},"));
         reportLoad(0, 100);
         assertThat(replicaCount()).isEqualTo(3);
         reportLoad(100, 6);
@@ -261,7 +261,7 @@ class ScalingTest {
         create();
         reportLoad(0, 70);
         assertThat(replicaCount()).isZero();
-        cluster.update(web, spec(USUAL, image, "", "'UpdateConfig': {'FailureAction': 'rollback'},"));
+        cluster.update(web, spec(DEFAULT_LABELS, image, "", "'UpdateConfig': {'FailureAction': 'rollback'},"));
         reportLoad(0, 100);
         assertThat(cluster.service(web).updateStatus().orElseThrow().state()).isEqualTo(end);
         assertThat(cluster.service(web).spec().taskTemplate())
@@ -273,7 +273,7 @@ class ScalingTest {
     void aServiceScalesUpFromZeroAlthoughALaterRunOfItsJobHasFailed() {
         Id<Service> job = cluster.create(migration("done:1"));
         String labels =
-                USUAL + " io.panal.depends-on={\\'job\\':{\\'condition\\':\\'service_completed_successfully\\'}}";
+                DEFAULT_LABELS + " io.panal.depends-on={\\'job\\':{\\'condition\\':\\'service_completed_successfully\\'}}";
         web = cluster.create(spec(labels, "web:1", "", ""));
         reportLoad(0, 70);
         assertThat(cluster.view.tasksOf(web)).isEmpty();

@@ -24,12 +24,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Jobs run at their scheduled times. The cluster's clock starts at midnight.
 class SchedulesTest {
-    private static final String JOB = "{\"ReplicatedJob\": {\"MaxConcurrent\": 1, \"TotalCompletions\": 1}}";
+    private static final String JOB_MODE = "{\"ReplicatedJob\": {\"MaxConcurrent\": 1, \"TotalCompletions\": 1}}";
 
     private final FakeCluster cluster = FakeCluster.of(0);
 
     private static ServiceSpec job(String image, String schedule) {
-        return job(image, schedule, JOB, 0);
+        return job(image, schedule, JOB_MODE, 0);
     }
 
     private static ServiceSpec job(String image, String schedule, String mode, int force) {
@@ -80,7 +80,7 @@ class SchedulesTest {
                 "{\"ReplicatedJob\": {\"MaxConcurrent\": 8, \"TotalCompletions\": 8}}",
                 0));
         Set<Id<Task>> created = new TreeSet<>();
-        small.check = view -> {
+        small.onCommit = view -> {
             view.tasksOf(job).forEach(task -> created.add(task.id()));
             assertThat(created).hasSizeLessThanOrEqualTo(7 * 8);
         };
@@ -159,7 +159,7 @@ class SchedulesTest {
         cluster.advance(Duration.ofMinutes(1));
         assertThat(startedRunCount(job)).isZero();
 
-        cluster.update(job, job("done:2", "{\"cron\":\"30 * * * *\"}", JOB, 1));
+        cluster.update(job, job("done:2", "{\"cron\":\"30 * * * *\"}", JOB_MODE, 1));
         cluster.advance(Duration.ofMinutes(1));
         assertThat(cluster.view.tasksOf(job)).singleElement().matches(Task::isEnded);
 
@@ -181,7 +181,7 @@ class SchedulesTest {
                         refused -> assertThat(refused.why()).contains(reason));
         Id<Service> job = cluster.create(job("done:1", "{\"cron\":\"@daily\"}"));
         long version = cluster.service(job).meta().version().index();
-        assertThat(cluster.submit(new Command.UpdateService(job, version, job("done:1", "@", JOB, 0), false, "")))
+        assertThat(cluster.submit(new Command.UpdateService(job, version, job("done:1", "@", JOB_MODE, 0), false, "")))
                 .isInstanceOf(Response.Refused.class);
     }
 

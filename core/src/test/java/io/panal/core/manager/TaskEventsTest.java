@@ -25,26 +25,26 @@ class TaskEventsTest {
         cluster.settle();
 
         View view = View.EMPTY;
-        var known = new TreeMap<String, String>();
+        var statesFromEvents = new TreeMap<String, String>();
         for (Batch batch : cluster.log) {
             for (ClusterEvent event : ClusterEvents.ofTasks(view, batch)) {
                 switch (event.action()) {
                     case "create" ->
-                        assertThat(known.put(event.id(), state(event))).isNull();
+                        assertThat(statesFromEvents.put(event.id(), state(event))).isNull();
                     case "update" ->
-                        assertThat(known.put(event.id(), state(event))).isNotNull();
-                    default -> assertThat(known.remove(event.id())).isNotNull();
+                        assertThat(statesFromEvents.put(event.id(), state(event))).isNotNull();
+                    default -> assertThat(statesFromEvents.remove(event.id())).isNotNull();
                 }
             }
             view = view.after(batch);
         }
 
-        var there = new TreeMap<String, String>();
+        var statesInView = new TreeMap<String, String>();
         view.tasks()
                 .all()
                 .forEach(task ->
-                        there.put(task.id().value(), task.status().state().word()));
-        assertThat(known).isEqualTo(there).hasSizeGreaterThanOrEqualTo(3);
+                        statesInView.put(task.id().value(), task.status().state().word()));
+        assertThat(statesFromEvents).isEqualTo(statesInView).hasSizeGreaterThanOrEqualTo(3);
     }
 
     private static String state(ClusterEvent event) {

@@ -46,10 +46,10 @@ class TrafficTest {
         cluster.deliver(new ManagerEvent.LoadReported(node, cluster.nodes.get(node).session, report));
     }
 
-    private void repeatDuring(int seconds, int period, Runnable each) {
+    private void repeatDuring(int seconds, int periodSeconds, Runnable action) {
         for (Instant end = cluster.now.plusSeconds(seconds); cluster.now.isBefore(end); ) {
-            each.run();
-            for (Instant next = cluster.now.plusSeconds(period); cluster.now.isBefore(next); ) {
+            action.run();
+            for (Instant next = cluster.now.plusSeconds(periodSeconds); cluster.now.isBefore(next); ) {
                 cluster.advance(Duration.ofMillis(1));
             }
         }

@@ -42,7 +42,7 @@ class UpdateTest {
         cluster.keepNoTaskHistory();
         Id<Service> web = cluster.create(replicatedSpec("web", 4, "web:1"));
         cluster.settle();
-        cluster.check = view -> assertThat(cluster.runningTasks(web)).hasSizeGreaterThanOrEqualTo(3);
+        cluster.onCommit = view -> assertThat(cluster.runningTasks(web)).hasSizeGreaterThanOrEqualTo(3);
 
         cluster.update(web, replicatedSpec("web", 4, "web:2"));
         cluster.advance(Duration.ofSeconds(8));
@@ -98,7 +98,7 @@ class UpdateTest {
         String startFirst = ", \"UpdateConfig\": {\"Parallelism\": 1, \"Order\": \"start-first\"}";
         Id<Service> web = cluster.create(replicatedSpec("web", 2, "web:1", startFirst));
         cluster.settle();
-        cluster.check = view -> assertThat(cluster.runningTasks(web)).hasSizeBetween(2, 3);
+        cluster.onCommit = view -> assertThat(cluster.runningTasks(web)).hasSizeBetween(2, 3);
 
         cluster.update(web, replicatedSpec("web", 2, "web:2", startFirst));
         cluster.advance(Duration.ofSeconds(7));
@@ -171,7 +171,7 @@ class UpdateTest {
     void anUpdateWaitsForAPrePullOnlyOnALiveNodeThatSupportsIt(boolean pullsEarly, String expected) {
         FakeCluster cluster = FakeCluster.of(2);
         cluster.updateNode(FakeCluster.MANAGER, Node.Availability.DRAIN);
-        cluster.report = Optional.of(new Membership.Report(
+        cluster.membershipReport = Optional.of(new Membership.Report(
                 "",
                 Optional.empty(),
                 Optional.empty(),

@@ -72,7 +72,7 @@ class UpwardFuzzTest {
             "a:b",
             "sha256:" + "0".repeat(64),
             "y".repeat(3000)));
-    private SplittableRandom chance = new SplittableRandom(0);
+    private SplittableRandom random = new SplittableRandom(0);
 
     static LongStream seeds() {
         String[] range = System.getProperty("panal.seeds", "1-6").split("-");
@@ -82,7 +82,7 @@ class UpwardFuzzTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void noMessageCausesAnException(long seed) {
-        chance = new SplittableRandom(seed);
+        random = new SplittableRandom(seed);
         cluster.submit(new Command.CreateNetwork(
                 new Id<>("open"),
                 read("{'Name': 'open', 'Driver': 'overlay', 'Attachable': true}", Network.NetworkSpec.class)));
@@ -160,7 +160,7 @@ class UpwardFuzzTest {
 
     /// A node that is down most of the time would have no tasks to report about.
     private void submitRarely(Command command) {
-        if (chance.nextInt(20) == 0) {
+        if (random.nextInt(20) == 0) {
             cluster.submit(command);
         }
     }
@@ -171,13 +171,13 @@ class UpwardFuzzTest {
             if (generic.getRawType() == Id.class) {
                 Collection<? extends Stored<?>> known =
                         last == Task.class ? cluster.view.tasksOn(HOSTILE) : cluster.view.volumesOn(HOSTILE);
-                return known.isEmpty() || chance.nextInt(4) == 0
+                return known.isEmpty() || random.nextInt(4) == 0
                         ? randomElement(texts)
                         : randomElement(List.copyOf(known)).id().value();
             }
             Map<String, Object> entries = new LinkedHashMap<>();
-            for (int count = chance.nextInt(3); count > 0 && generic.getRawType() != Optional.class; count--) {
-                entries.put(randomElement(texts), chance.nextInt(30) == 0 ? null : randomValue(last));
+            for (int count = random.nextInt(3); count > 0 && generic.getRawType() != Optional.class; count--) {
+                entries.put(randomElement(texts), random.nextInt(30) == 0 ? null : randomValue(last));
             }
             return generic.getRawType() == Optional.class
                     ? randomValue(last)
@@ -186,7 +186,7 @@ class UpwardFuzzTest {
         return switch ((Class<?>) type) {
             case Class<?> kind when kind == String.class -> randomElement(texts);
             case Class<?> kind when kind == Instant.class -> randomElement(TIMES);
-            case Class<?> kind when kind == boolean.class -> chance.nextBoolean();
+            case Class<?> kind when kind == boolean.class -> random.nextBoolean();
             case Class<?> kind
             when kind == int.class || kind == Integer.class ->
                 Math.clamp(randomElement(NUMBERS), Integer.MIN_VALUE, Integer.MAX_VALUE);
@@ -200,7 +200,7 @@ class UpwardFuzzTest {
             when kind.isRecord() -> {
                 Map<String, Object> fields = new LinkedHashMap<>();
                 for (RecordComponent field : kind.getRecordComponents()) {
-                    fields.put(Codec.nameOf(field), chance.nextInt(12) == 0 ? null : randomValue(field.getGenericType()));
+                    fields.put(Codec.nameOf(field), random.nextInt(12) == 0 ? null : randomValue(field.getGenericType()));
                 }
                 yield fields;
             }
@@ -209,7 +209,7 @@ class UpwardFuzzTest {
     }
 
     private <T> T randomElement(List<T> all) {
-        return all.get(chance.nextInt(all.size()));
+        return all.get(random.nextInt(all.size()));
     }
 
     private static <T> T read(String json, Class<T> type) {

@@ -251,7 +251,7 @@ class VolumeReachTest {
     }
 
     private Stream<VolumeOrder.Check> backupChecksInOrders() {
-        return cluster.settle().nodes.get(FakeCluster.MANAGER).told.orElseThrow().volumes().stream()
+        return cluster.settle().nodes.get(FakeCluster.MANAGER).lastOrders.orElseThrow().volumes().stream()
                 .flatMap(order -> ((VolumeOrder.Own) order.role()).check().stream());
     }
 

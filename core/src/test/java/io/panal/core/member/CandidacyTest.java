@@ -28,7 +28,7 @@ class CandidacyTest {
 
     private Instant now = Instant.EPOCH.plusSeconds(100);
     private Candidacy member = new Candidacy(B);
-    private RaftStatus engine = followerOf(A, Duration.ZERO);
+    private RaftStatus raftState = followerOf(A, Duration.ZERO);
 
     private static RaftStatus followerOf(Id<Node> leader, Duration silence) {
         return new RaftStatus(Role.FOLLOWER, Optional.of(leader), silence, ALL);
@@ -40,38 +40,38 @@ class CandidacyTest {
 
     /// Returns the effects of an event, and answers each [Candidacy.QueryRaftStatus].
     private List<Effect> deliver(Event event) {
-        List<Effect> desired = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         for (Effect effect : member.on(event, now)) {
             if (effect instanceof ForgetLeader) {
-                engine = leaderless();
+                raftState = leaderless();
             }
-            desired.addAll(effect instanceof QueryRaftStatus ? deliver(engine) : List.of(effect));
+            effects.addAll(effect instanceof QueryRaftStatus ? deliver(raftState) : List.of(effect));
         }
-        return desired;
+        return effects;
     }
 
     /// Wakes the member at each time that it asks for.
     private List<Effect> advanceTime(Duration time) {
         Instant end = now.plus(time);
-        List<Effect> desired = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         while (member.wakeAt().filter(at -> !at.isAfter(end)).isPresent()) {
             Instant at = member.wakeAt().orElseThrow();
             now = at.isAfter(now) ? at : now;
-            desired.addAll(deliver(new Candidacy.Woken()));
+            effects.addAll(deliver(new Candidacy.Woken()));
         }
         now = end;
-        return desired;
+        return effects;
     }
 
     @Test
     void aFollowerOfAHealthyLeaderSetsNoTimer() {
-        assertThat(deliver(engine)).isEmpty();
+        assertThat(deliver(raftState)).isEmpty();
         assertThat(member.wakeAt()).isEmpty();
     }
 
     @Test
     void theFirstMemberStartsAnElectionImmediatelyWhenTheLeadersPortIsClosed() {
-        deliver(engine);
+        deliver(raftState);
 
         assertThat(deliver(new Candidacy.StreamEnded(A))).containsExactly(new ProbeLeader(A));
         assertThat(deliver(new Candidacy.LeaderProbed(A, ProbeResult.REFUSES)))
@@ -80,7 +80,7 @@ class CandidacyTest {
 
     @Test
     void aClosedStreamStartsNoElectionWhileTheLeaderListens() {
-        deliver(engine);
+        deliver(raftState);
         deliver(new Candidacy.StreamEnded(A));
 
         deliver(new Candidacy.LeaderProbed(A, ProbeResult.LISTENS));
@@ -91,7 +91,7 @@ class CandidacyTest {
 
     @Test
     void aSingleProbeTimeoutStartsNoElection() {
-        deliver(engine);
+        deliver(raftState);
         deliver(new Candidacy.StreamEnded(A));
 
         deliver(new Candidacy.LeaderProbed(A, ProbeResult.SILENT));
@@ -102,19 +102,19 @@ class CandidacyTest {
 
     @Test
     void noElectionStartsWhenTheLostLeaderReturns() {
-        deliver(engine);
+        deliver(raftState);
         deliver(new Candidacy.StreamEnded(A));
         deliver(new Candidacy.LeaderProbed(A, ProbeResult.REFUSES));
 
-        engine = followerOf(A, Duration.ZERO);
-        assertThat(deliver(engine)).containsExactly(new ProbeLeader(A));
+        raftState = followerOf(A, Duration.ZERO);
+        assertThat(deliver(raftState)).containsExactly(new ProbeLeader(A));
         deliver(new Candidacy.LeaderProbed(A, ProbeResult.LISTENS));
         assertThat(advanceTime(Duration.ofMinutes(1))).containsOnly(new ProbeLeader(A));
     }
 
     @Test
     void aPreVoteDoesNotDeposeALeaderThatListens() {
-        deliver(engine);
+        deliver(raftState);
 
         assertThat(deliver(new Candidacy.PreVoteRequested(C))).containsExactly(new ProbeLeader(A));
         assertThat(deliver(new Candidacy.LeaderProbed(A, ProbeResult.LISTENS)))
@@ -123,7 +123,7 @@ class CandidacyTest {
 
     @Test
     void aFollowerClearsADeadLeaderBeforeRespondingToAPreVote() {
-        deliver(engine);
+        deliver(raftState);
         deliver(new Candidacy.PreVoteRequested(C));
 
         assertThat(deliver(new Candidacy.LeaderProbed(A, ProbeResult.SILENT))).isEmpty();
@@ -135,8 +135,8 @@ class CandidacyTest {
     @Test
     void aMemberThatFollowsNoLeaderRespondsToAPreVoteImmediately() {
         for (RaftStatus state : List.of(leaderless(), new RaftStatus(Role.LEADER, Optional.of(B), Duration.ZERO, ALL))) {
-            engine = state;
-            deliver(engine);
+            raftState = state;
+            deliver(raftState);
 
             assertThat(deliver(new Candidacy.PreVoteRequested(C))).containsExactly(new Candidacy.RespondToPreVotes());
         }
@@ -144,11 +144,11 @@ class CandidacyTest {
 
     @Test
     void aSilentLeaderIsProbed() {
-        engine = followerOf(A, Candidacy.SILENCE_LIMIT.plusMillis(1));
+        raftState = followerOf(A, Candidacy.SILENCE_LIMIT.plusMillis(1));
 
-        assertThat(deliver(engine)).containsExactly(new ProbeLeader(A));
-        engine = followerOf(A, Duration.ZERO);
-        assertThat(deliver(engine)).isEmpty();
+        assertThat(deliver(raftState)).containsExactly(new ProbeLeader(A));
+        raftState = followerOf(A, Duration.ZERO);
+        assertThat(deliver(raftState)).isEmpty();
         deliver(new Candidacy.LeaderProbed(A, ProbeResult.REFUSES));
         assertThat(advanceTime(Duration.ofMinutes(1))).isEmpty();
     }
@@ -156,77 +156,77 @@ class CandidacyTest {
     @Test
     void membersStartElectionsInTheOrderOfTheirIds() {
         member = new Candidacy(C);
-        deliver(engine);
+        deliver(raftState);
         deliver(new Candidacy.StreamEnded(A));
         deliver(new Candidacy.LeaderProbed(A, ProbeResult.REFUSES));
 
-        assertThat(advanceTime(Candidacy.FIRST_TURN.minusMillis(1))).isEmpty();
+        assertThat(advanceTime(Candidacy.FIRST_SLOT_LENGTH.minusMillis(1))).isEmpty();
         assertThat(advanceTime(Duration.ofMillis(1))).containsExactly(new StartElection());
     }
 
     @Test
     void aRequestForAVotePostponesTheOwnElection() {
         member = new Candidacy(C);
-        deliver(engine);
+        deliver(raftState);
         deliver(new Candidacy.StreamEnded(A));
         deliver(new Candidacy.LeaderProbed(A, ProbeResult.REFUSES));
-        advanceTime(Candidacy.FIRST_TURN.minusMillis(1));
+        advanceTime(Candidacy.FIRST_SLOT_LENGTH.minusMillis(1));
 
         deliver(new Candidacy.VoteRequested(B));
-        engine = leaderless();
-        assertThat(advanceTime(Candidacy.FIRST_TURN)).isEmpty();
-        engine = followerOf(B, Duration.ZERO);
+        raftState = leaderless();
+        assertThat(advanceTime(Candidacy.FIRST_SLOT_LENGTH)).isEmpty();
+        raftState = followerOf(B, Duration.ZERO);
         assertThat(advanceTime(Duration.ofMinutes(1))).isEmpty();
     }
 
     @Test
     void aLeaderThatStepsDownDoesNotCompeteWithItsSuccessor() {
         member = new Candidacy(A);
-        engine = new RaftStatus(Role.LEADER, Optional.of(A), Duration.ZERO, ALL);
-        deliver(engine);
+        raftState = new RaftStatus(Role.LEADER, Optional.of(A), Duration.ZERO, ALL);
+        deliver(raftState);
 
         deliver(new Candidacy.VoteRequested(B));
-        engine = leaderless();
-        assertThat(deliver(engine)).isEmpty();
-        assertThat(advanceTime(Candidacy.FIRST_TURN)).isEmpty();
+        raftState = leaderless();
+        assertThat(deliver(raftState)).isEmpty();
+        assertThat(advanceTime(Candidacy.FIRST_SLOT_LENGTH)).isEmpty();
     }
 
     @Test
     void electionRoundsBackOffToAllowForSlowVotes() {
-        engine = leaderless();
-        deliver(engine);
+        raftState = leaderless();
+        deliver(raftState);
         List<Duration> pauses = new ArrayList<>();
         Instant last = now;
         for (int round = 0; round < 6; round++) {
             while (!advanceTime(Duration.ofMillis(10)).contains(new StartElection())) {
                 assertThat(now).isBefore(last.plusSeconds(60));
-                boolean isCounting = round > 0 && now.isBefore(last.plus(Candidacy.FIRST_TURN.multipliedBy(2)));
-                engine = isCounting ? new RaftStatus(Role.CANDIDATE, Optional.empty(), Duration.ZERO, ALL) : leaderless();
+                boolean isCounting = round > 0 && now.isBefore(last.plus(Candidacy.FIRST_SLOT_LENGTH.multipliedBy(2)));
+                raftState = isCounting ? new RaftStatus(Role.CANDIDATE, Optional.empty(), Duration.ZERO, ALL) : leaderless();
             }
             pauses.add(Duration.between(last, now));
             last = now;
         }
 
         assertThat(pauses).isSorted();
-        assertThat(pauses.getLast()).isGreaterThan(Candidacy.LONGEST_TURN.multipliedBy(2));
+        assertThat(pauses.getLast()).isGreaterThan(Candidacy.SLOT_LENGTH_MAX.multipliedBy(2));
     }
 
     @Test
     void aSingleMemberStartsAnElectionAtOnceAndANonMemberNever() {
         member = new Candidacy(A);
-        engine = new RaftStatus(Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of(A));
-        assertThat(deliver(engine)).containsExactly(new StartElection());
+        raftState = new RaftStatus(Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of(A));
+        assertThat(deliver(raftState)).containsExactly(new StartElection());
 
         member = new Candidacy(C);
-        deliver(engine);
+        deliver(raftState);
         assertThat(advanceTime(Duration.ofMinutes(1))).isEmpty();
     }
 
     @Test
     void candidateRetriesWhenAPeerReturns() {
         member = new Candidacy(A);
-        engine = leaderless();
-        assertThat(deliver(engine)).containsExactly(new StartElection());
+        raftState = leaderless();
+        assertThat(deliver(raftState)).containsExactly(new StartElection());
         assertThat(advanceTime(Duration.ofMillis(500))).isEmpty();
 
         deliver(new Candidacy.PeerStarted(B));
@@ -235,8 +235,8 @@ class CandidacyTest {
 
     @Test
     void candidateRetriesSoonAfterAPromptRefusal() {
-        engine = leaderless();
-        deliver(engine);
+        raftState = leaderless();
+        deliver(raftState);
 
         assertThat(advanceTime(Duration.ofSeconds(30)).stream().filter(new StartElection()::equals))
                 .hasSizeGreaterThan(7);
@@ -244,27 +244,27 @@ class CandidacyTest {
 
     @Test
     void aCandidateThatCannotWinBlocksNoOtherElection() {
-        engine = leaderless();
-        deliver(engine);
-        List<Effect> desired = new ArrayList<>();
+        raftState = leaderless();
+        deliver(raftState);
+        List<Effect> effects = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
-            desired.addAll(advanceTime(Candidacy.FIRST_TURN));
+            effects.addAll(advanceTime(Candidacy.FIRST_SLOT_LENGTH));
             deliver(new Candidacy.VoteRequested(A));
         }
 
-        assertThat(desired).contains(new StartElection());
+        assertThat(effects).contains(new StartElection());
     }
 
     @Test
     void theElectionBackoffResetsWhenPeersBecomeReachableAgain() {
-        engine = leaderless();
-        deliver(engine);
-        advanceTime(Candidacy.FIRST_TURN);
-        engine = new RaftStatus(Role.CANDIDATE, Optional.empty(), Duration.ZERO, ALL);
+        raftState = leaderless();
+        deliver(raftState);
+        advanceTime(Candidacy.FIRST_SLOT_LENGTH);
+        raftState = new RaftStatus(Role.CANDIDATE, Optional.empty(), Duration.ZERO, ALL);
         advanceTime(Duration.ofMinutes(2));
-        engine = leaderless();
+        raftState = leaderless();
 
         deliver(new Candidacy.VoteRequested(A));
-        assertThat(advanceTime(Candidacy.FIRST_TURN.multipliedBy(2))).containsExactly(new StartElection());
+        assertThat(advanceTime(Candidacy.FIRST_SLOT_LENGTH.multipliedBy(2))).containsExactly(new StartElection());
     }
 }

@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Test;
 class LeaderRequestTest {
     private static final Instant BEGIN = Instant.EPOCH;
     private static final Instant DEADLINE = BEGIN.plusSeconds(20);
-    private static final Command HARMLESS = new Command.RemoveService(new Id<>("web"));
-    private static final Command ONCE = new Command.FarewellNode(new Id<>("node"));
+    private static final Command IDEMPOTENT_COMMAND = new Command.RemoveService(new Id<>("web"));
+    private static final Command NON_IDEMPOTENT_COMMAND = new Command.FarewellNode(new Id<>("node"));
     private static final Response MISSING = new Response.Missing("service web not found");
 
     private Instant now = BEGIN;
-    private LeaderRequest request = LeaderRequest.forCommand(HARMLESS, DEADLINE);
+    private LeaderRequest request = LeaderRequest.forCommand(IDEMPOTENT_COMMAND, DEADLINE);
 
     private Effect deliver(Event event) {
         return request.on(event, now).getFirst();
@@ -37,7 +37,7 @@ class LeaderRequestTest {
     void theResponseIsReturnedOnceTheLocalViewContainsTheChange() {
         Response done = new Response.Done("web", 7, List.of());
 
-        assertThat(deliver(new LeaderRequest.Begun())).isEqualTo(new SendToLeader(Optional.of(HARMLESS)));
+        assertThat(deliver(new LeaderRequest.Begun())).isEqualTo(new SendToLeader(Optional.of(IDEMPOTENT_COMMAND)));
         assertThat(deliver(new LeaderRequest.Responded(done))).isEqualTo(new AwaitView(7, DEADLINE));
         assertThat(deliver(new LeaderRequest.ViewWaitEnded(View.EMPTY))).isEqualTo(new End(done));
     }
@@ -47,7 +47,7 @@ class LeaderRequestTest {
         deliver(new LeaderRequest.Begun());
 
         assertThat(deliver(new LeaderRequest.LeaderNotReached(false))).isEqualTo(new AwaitLeader(DEADLINE));
-        assertThat(deliver(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new SendToLeader(Optional.of(HARMLESS)));
+        assertThat(deliver(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new SendToLeader(Optional.of(IDEMPOTENT_COMMAND)));
         assertThat(deliver(new LeaderRequest.LeaderNotReached(true)))
                 .isInstanceOfSatisfying(
                         AwaitLeader.class, wait -> assertThat(wait.until()).isBefore(BEGIN.plusSeconds(1)));
@@ -57,7 +57,7 @@ class LeaderRequestTest {
     void theOutcomeAfterALostLeaderIsReadFromTheNewestState() {
         deliver(new LeaderRequest.Begun());
         deliver(new LeaderRequest.ResponseLost());
-        assertThat(deliver(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new SendToLeader(Optional.of(HARMLESS)));
+        assertThat(deliver(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new SendToLeader(Optional.of(IDEMPOTENT_COMMAND)));
 
         assertThat(deliver(new LeaderRequest.Responded(MISSING))).isEqualTo(new SendToLeader(Optional.empty()));
         assertThat(deliver(new LeaderRequest.Confirmed(9))).isEqualTo(new AwaitView(9, DEADLINE));
@@ -74,12 +74,12 @@ class LeaderRequestTest {
         deliver(new LeaderRequest.Responded(MISSING));
         now = DEADLINE;
 
-        assertThat(deliver(new LeaderRequest.LeaderNotReached(false))).isEqualTo(new End(CommandRetries.UNKNOWN));
+        assertThat(deliver(new LeaderRequest.LeaderNotReached(false))).isEqualTo(new End(CommandRetries.OUTCOME_UNKNOWN));
     }
 
     @Test
     void aNonIdempotentCommandIsNotRetried() {
-        request = LeaderRequest.forCommand(ONCE, DEADLINE);
+        request = LeaderRequest.forCommand(NON_IDEMPOTENT_COMMAND, DEADLINE);
         deliver(new LeaderRequest.Begun());
 
         assertThat(deliver(new LeaderRequest.ResponseLost())).isEqualTo(new End(Responses.NO_LEADER));

@@ -16,7 +16,7 @@ class LogAdmissionTest {
     private static final Optional<Id<Node>> NO_LEADER = Optional.empty();
 
     private Instant now = Instant.EPOCH;
-    private int questions;
+    private int membershipQueries;
     private LogAdmission admission = new LogAdmission(Set.of());
 
     private static LogAdmission.LocalMembers localMembership(Optional<Id<Node>> leader, String... nodes) {
@@ -29,7 +29,7 @@ class LogAdmissionTest {
 
     private boolean isAdmitted(String node, LogAdmission.LocalMembers known) {
         LogAdmission.Verdict verdict = admission.checkCaller(new Id<>(node), known, node.equals("former"), now);
-        questions += verdict.shouldQueryMembers() ? 1 : 0;
+        membershipQueries += verdict.shouldQueryMembers() ? 1 : 0;
         return verdict.isAdmitted();
     }
 
@@ -71,13 +71,13 @@ class LogAdmissionTest {
         assertThat(isAdmitted("b", healthy)).isTrue();
         assertThat(isAdmitted("former", healthy)).isFalse();
         assertThat(isAdmitted("new", healthy)).isFalse();
-        assertThat(questions).isZero();
+        assertThat(membershipQueries).isZero();
     }
 
     @Test
     void aMemberOfAGroupOfTwoRejectsWithoutQueryingPeers() {
         assertThat(isAdmitted("new", localMembership(NO_LEADER, "a", "b"))).isFalse();
-        assertThat(questions).isZero();
+        assertThat(membershipQueries).isZero();
     }
 
     @Test
@@ -95,7 +95,7 @@ class LogAdmissionTest {
     void aPeersNewerMemberListAppliesUntilTheLocalLogCatchesUp() {
         var behind = localMembership(NO_LEADER, "a", "b", "c");
         assertThat(isAdmitted("new", behind)).isFalse();
-        assertThat(questions).isOne();
+        assertThat(membershipQueries).isOne();
 
         receiveMembership(12, "a", "c", "new");
 
@@ -112,7 +112,7 @@ class LogAdmissionTest {
             assertThat(isAdmitted("former", alone)).isFalse();
             advanceTime(Duration.ofSeconds(1));
         }
-        assertThat(questions).isEqualTo(20);
+        assertThat(membershipQueries).isEqualTo(20);
     }
 
     @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The next step of a node. Each case names what differs from a settled manager with the log `n.1` of generation 2.
 class NodeReconcilerTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
-    private static final String MANAGER =
+    private static final String SETTLED_MANAGER =
             "intent=NONE phase=VOTER generation=2 proven=0 dismissed=- session=OPEN address=SAME role=MANAGER age=1 locked=false seat=true log=n.1/2 room=true member=LISTED resting=- ";
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -63,7 +63,7 @@ class NodeReconcilerTest {
             """)
     void returnsTheNextStepOrTheReasonForWaiting(String differences, String expected) {
         Map<String, String> is = new TreeMap<>();
-        Stream.of((MANAGER + differences).split(" "))
+        Stream.of((SETTLED_MANAGER + differences).split(" "))
                 .map(pair -> pair.split("="))
                 .forEach(pair -> is.put(pair[0], pair[1]));
         Instant issued = NOW.minus(Duration.ofDays(Long.parseLong(is.get("age"))));

@@ -34,9 +34,9 @@ class ImageDistributionTest {
     private static final Id<Revision> REVISION = new Id<>("revision");
 
     private final ImageDistribution sharing = new ImageDistribution();
-    private final Map<Id<Node>, List<LeaderImageMessage>> told = new TreeMap<>();
+    private final Map<Id<Node>, List<LeaderImageMessage>> sentMessages = new TreeMap<>();
     /// The node with the swarm's own registry, as last sent to each node.
-    private final Map<Id<Node>, Optional<Id<Node>>> keepers = new TreeMap<>();
+    private final Map<Id<Node>, Optional<Id<Node>>> registryHosts = new TreeMap<>();
 
     private View view = View.EMPTY;
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
@@ -70,18 +70,18 @@ class ImageDistributionTest {
         return node;
     }
 
-    private void sendFromNode(Id<Node> node, NodeImageMessage word) {
-        deliver(new SharingEvent.MessageReceived(node, "session of " + node, word, view));
+    private void sendFromNode(Id<Node> node, NodeImageMessage message) {
+        deliver(new SharingEvent.MessageReceived(node, "session of " + node, message, view));
     }
 
     private void deliver(SharingEvent event) {
         for (SharingEffect effect : sharing.on(event, now)) {
             assertThat(effect.session()).isEqualTo("session of " + effect.node());
             if (effect.message() instanceof LeaderImageMessage.Registry(Optional<Id<Node>> keeper)) {
-                keepers.put(effect.node(), keeper);
+                registryHosts.put(effect.node(), keeper);
                 continue;
             }
-            told.computeIfAbsent(effect.node(), _ -> new ArrayList<>()).add(effect.message());
+            sentMessages.computeIfAbsent(effect.node(), _ -> new ArrayList<>()).add(effect.message());
         }
     }
 
@@ -90,16 +90,16 @@ class ImageDistributionTest {
         deliver(new SharingEvent.Woken(view));
     }
 
-    private void requestLayer(Id<Node> node, long request, String... without) {
-        List<Id<Node>> failed = IntStream.range(0, without.length)
-                .mapToObj(i -> new Id<Node>(without[i]))
+    private void requestLayer(Id<Node> node, long request, String... failedPeers) {
+        List<Id<Node>> failed = IntStream.range(0, failedPeers.length)
+                .mapToObj(i -> new Id<Node>(failedPeers[i]))
                 .toList();
         sendFromNode(node, new NodeImageMessage.Seeks(request, IMAGE, LAYER, failed));
     }
 
     /// Returns the lender, `registry`, or `nothing` if the request is still waiting.
     private String assignedSource(Id<Node> node, long request) {
-        return told.getOrDefault(node, List.of()).stream()
+        return sentMessages.getOrDefault(node, List.of()).stream()
                 .flatMap(word -> word instanceof LeaderImageMessage.Source source && source.request() == request
                         ? Optional.of(source.lender()
                                         .map(lender -> lender.node().value())
@@ -116,14 +116,14 @@ class ImageDistributionTest {
         Id<Node> worker = addNodeWithTask("worker");
 
         requestLayer(worker, 1);
-        assertThat(told.get(builder)).containsExactly(new LeaderImageMessage.Asks(IMAGE));
+        assertThat(sentMessages.get(builder)).containsExactly(new LeaderImageMessage.Asks(IMAGE));
         assertThat(assignedSource(worker, 1)).isEqualTo("nothing");
         sendFromNode(builder, new NodeImageMessage.Has(IMAGE, List.of(IMAGE, LAYER)));
 
-        assertThat(told.get(worker))
+        assertThat(sentMessages.get(worker))
                 .contains(new LeaderImageMessage.Source(
                         1, Optional.of(new LeaderImageMessage.Lender(builder, "address of builder", 7946))));
-        assertThat(told.get(builder)).contains(new LeaderImageMessage.Admits(worker, LAYER));
+        assertThat(sentMessages.get(builder)).contains(new LeaderImageMessage.Admits(worker, LAYER));
     }
 
     @Test
@@ -149,7 +149,7 @@ class ImageDistributionTest {
         Id<Node> worker = addNodeWithTask("worker");
         requestLayer(worker, 0);
         sendFromNode(builder, new NodeImageMessage.Has(IMAGE, List.of(IMAGE, LAYER)));
-        for (int request = 1; request < ImageDistribution.SEEKS_PER_NODE; request++) {
+        for (int request = 1; request < ImageDistribution.REQUESTS_PER_NODE_MAX; request++) {
             sendFromNode(worker, new NodeImageMessage.Seeks(request, IMAGE, "invented " + request, List.of()));
         }
 
@@ -170,7 +170,7 @@ class ImageDistributionTest {
         sendFromNode(builder, new NodeImageMessage.Has(IMAGE, List.of(IMAGE, LAYER)));
 
         assertThat(assignedSource(curious, 1)).isEqualTo("registry");
-        assertThat(told).doesNotContainKey(builder);
+        assertThat(sentMessages).doesNotContainKey(builder);
     }
 
     @Test
@@ -183,7 +183,7 @@ class ImageDistributionTest {
         requestLayer(worker, 1);
 
         assertThat(assignedSource(worker, 1)).isEqualTo("registry");
-        assertThat(told).doesNotContainKey(builder);
+        assertThat(sentMessages).doesNotContainKey(builder);
     }
 
     @Test
@@ -195,7 +195,7 @@ class ImageDistributionTest {
         sendFromNode(worker, new NodeImageMessage.Has(IMAGE, List.of("sha256:other")));
         sendFromNode(builder, new NodeImageMessage.Has(IMAGE, List.of(IMAGE, LAYER)));
 
-        assertThat(told.get(builder)).containsExactly(new LeaderImageMessage.Asks(IMAGE));
+        assertThat(sentMessages.get(builder)).containsExactly(new LeaderImageMessage.Asks(IMAGE));
         assertThat(assignedSource(worker, 1)).isEqualTo("registry");
     }
 
@@ -209,7 +209,7 @@ class ImageDistributionTest {
         advanceTime(ImageDistribution.RESPONSE_TIMEOUT);
 
         assertThat(assignedSource(worker, 1)).isEqualTo("registry");
-        assertThat(told.get(silent)).containsExactly(new LeaderImageMessage.Asks(IMAGE));
+        assertThat(sentMessages.get(silent)).containsExactly(new LeaderImageMessage.Asks(IMAGE));
     }
 
     @Test
@@ -227,23 +227,23 @@ class ImageDistributionTest {
 
         assertThat(nodes).allMatch(node -> !assignedSource(node, 1).equals("nothing"));
         assertThat(nodes.stream().filter(node -> assignedSource(node, 1).equals("registry")))
-                .hasSize(ImageDistribution.REGISTRY_AT_ONCE);
+                .hasSize(ImageDistribution.REGISTRY_FETCHES_MAX);
         assertThat(rounds).as("each round has more lenders").isLessThanOrEqualTo(4);
-        assertThat(told.values().stream().mapToInt(words -> uploadCount(words)).max().orElseThrow())
-                .isLessThanOrEqualTo(ImageDistribution.LOANS_AT_ONCE * 3);
+        assertThat(sentMessages.values().stream().mapToInt(words -> uploadCount(words)).max().orElseThrow())
+                .isLessThanOrEqualTo(ImageDistribution.UPLOADS_MAX * 3);
     }
 
-    private final List<Id<Node>> done = new ArrayList<>();
+    private final List<Id<Node>> finishedNodes = new ArrayList<>();
 
     private List<Id<Node>> nextNodesWithSource(List<Id<Node>> nodes, List<Id<Node>> before) {
-        done.addAll(before);
+        finishedNodes.addAll(before);
         return nodes.stream()
-                .filter(node -> !done.contains(node) && !assignedSource(node, 1).equals("nothing"))
+                .filter(node -> !finishedNodes.contains(node) && !assignedSource(node, 1).equals("nothing"))
                 .toList();
     }
 
-    private static int uploadCount(List<LeaderImageMessage> words) {
-        return (int) words.stream().filter(LeaderImageMessage.Admits.class::isInstance).count();
+    private static int uploadCount(List<LeaderImageMessage> messages) {
+        return (int) messages.stream().filter(LeaderImageMessage.Admits.class::isInstance).count();
     }
 
     @Test
@@ -290,7 +290,7 @@ class ImageDistributionTest {
         nodes.forEach(node -> requestLayer(node, 1));
         sendFromNode(builder, new NodeImageMessage.Has(IMAGE, List.of(LAYER)));
 
-        advanceWithProgress(nodes, ImageDistribution.TIMEOUT);
+        advanceWithProgress(nodes, ImageDistribution.PEER_WAIT_TIMEOUT);
         assertThat(assignedSource(nodes.get(3), 1)).isEqualTo("nothing");
 
         deliver(new SharingEvent.SessionClosed(builder, "session of builder", view));
@@ -306,7 +306,7 @@ class ImageDistributionTest {
         sendFromNode(builder, new NodeImageMessage.Has(IMAGE, List.of(LAYER)));
         assertThat(IntStream.range(1, 20)
                         .filter(request -> assignedSource(greedy, request).equals("builder")))
-                .hasSize(ImageDistribution.LOANS_AT_ONCE);
+                .hasSize(ImageDistribution.UPLOADS_MAX);
 
         requestLayer(worker, 1);
 
@@ -376,14 +376,14 @@ class ImageDistributionTest {
     @Test
     void allNodesAreNotifiedOfTheRegistryHost() {
         Id<Node> early = addNode("early");
-        assertThat(keepers).containsExactly(Map.entry(early, Optional.empty()));
+        assertThat(registryHosts).containsExactly(Map.entry(early, Optional.empty()));
 
         setRegistryHost("early");
         Id<Node> late = addNode("late");
-        assertThat(keepers).containsOnly(Map.entry(early, Optional.of(early)), Map.entry(late, Optional.of(early)));
+        assertThat(registryHosts).containsOnly(Map.entry(early, Optional.of(early)), Map.entry(late, Optional.of(early)));
 
         setRegistryHost("");
-        assertThat(keepers).containsOnly(Map.entry(early, Optional.empty()), Map.entry(late, Optional.empty()));
+        assertThat(registryHosts).containsOnly(Map.entry(early, Optional.empty()), Map.entry(late, Optional.empty()));
     }
 
     @Test
@@ -397,7 +397,7 @@ class ImageDistributionTest {
         setRegistryHost("keeper");
         sendFromNode(visitor, new NodeImageMessage.Visits(2, false));
         assertThat(assignedSource(visitor, 2)).isEqualTo("keeper");
-        assertThat(told.get(keeper)).containsExactly(new LeaderImageMessage.Admits(visitor, ImageDistribution.REGISTRY));
+        assertThat(sentMessages.get(keeper)).containsExactly(new LeaderImageMessage.Admits(visitor, ImageDistribution.REGISTRY));
 
         deliver(new SharingEvent.SessionClosed(keeper, "session of keeper", view));
         sendFromNode(visitor, new NodeImageMessage.Visits(3, false));
@@ -418,7 +418,7 @@ class ImageDistributionTest {
 
         assertThat(List.of(assignedSource(visitor, 1), assignedSource(visitor, 2), assignedSource(visitor, 3)))
                 .containsExactly("registry", "keeper", "registry");
-        assertThat(told.get(keeper)).containsExactly(new LeaderImageMessage.Admits(visitor, ImageDistribution.PUSH));
+        assertThat(sentMessages.get(keeper)).containsExactly(new LeaderImageMessage.Admits(visitor, ImageDistribution.PUSH));
     }
 
     private void setRole(Id<Node> node, Node.Role role) {

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 
 class AddressLeasesTest {
     private static final Id<Network> NETWORK = new Id<>("network");
-    private static final long FIRST = Ipv4Addresses.parse("10.0.0.0");
-    private static final int SIZE = 300;
+    private static final long FIRST_ADDRESS = Ipv4Addresses.parse("10.0.0.0");
+    private static final int ADDRESS_COUNT = 300;
 
     private static Change.Put putGuestWithAddress(int holder, long address) {
-        String text = "10.0.%d.%d/16".formatted(address - FIRST >> 8, address - FIRST & 255);
+        String text = "10.0.%d.%d/16".formatted(address - FIRST_ADDRESS >> 8, address - FIRST_ADDRESS & 255);
         return new Change.Put(Guest.create(
                 new Id<>("guest" + holder),
                 new Id<Node>("node"),
@@ -36,8 +36,8 @@ class AddressLeasesTest {
         TreeMap<Integer, Long> owners = new TreeMap<>();
         View view = View.EMPTY;
         for (int step = 0; step < 3_000; step++) {
-            int owner = random.nextInt(SIZE);
-            long address = FIRST + random.nextInt(SIZE);
+            int owner = random.nextInt(ADDRESS_COUNT);
+            long address = FIRST_ADDRESS + random.nextInt(ADDRESS_COUNT);
             boolean comes = random.nextInt(3) > 0 && !owners.containsValue(address);
             Change change = comes ? putGuestWithAddress(owner, address) : new Change.Delete("guest", "guest" + owner);
             if (comes) {
@@ -47,34 +47,34 @@ class AddressLeasesTest {
             }
             view = view.after(new Batch(Instant.EPOCH, List.of(change)));
 
-            assertIndexMatches(view.leases(), new TreeSet<>(owners.values()), FIRST + random.nextInt(SIZE), FIRST + SIZE);
+            assertIndexMatches(view.leases(), new TreeSet<>(owners.values()), FIRST_ADDRESS + random.nextInt(ADDRESS_COUNT), FIRST_ADDRESS + ADDRESS_COUNT);
         }
-        assertIndexMatches(Snapshot.read(Snapshot.write(view)).leases(), new TreeSet<>(owners.values()), FIRST, FIRST + SIZE);
+        assertIndexMatches(Snapshot.read(Snapshot.write(view)).leases(), new TreeSet<>(owners.values()), FIRST_ADDRESS, FIRST_ADDRESS + ADDRESS_COUNT);
     }
 
     /// A batch contains its changes in the order of their kinds and ids.
     @Test
     void anAddressReassignedWithinABatchStaysAllocated() {
-        View before = View.EMPTY.after(new Batch(Instant.EPOCH, List.of(putGuestWithAddress(2, FIRST))));
+        View before = View.EMPTY.after(new Batch(Instant.EPOCH, List.of(putGuestWithAddress(2, FIRST_ADDRESS))));
 
         View after =
-                before.after(new Batch(Instant.EPOCH, List.of(putGuestWithAddress(1, FIRST), new Change.Delete("guest", "guest2"))));
+                before.after(new Batch(Instant.EPOCH, List.of(putGuestWithAddress(1, FIRST_ADDRESS), new Change.Delete("guest", "guest2"))));
         View free = after.after(new Batch(Instant.EPOCH, List.of(new Change.Delete("guest", "guest1"))));
 
-        assertThat(after.leases().isTaken(NETWORK, FIRST)).isTrue();
-        assertThat(free.leases().isTaken(NETWORK, FIRST)).isFalse();
+        assertThat(after.leases().isTaken(NETWORK, FIRST_ADDRESS)).isTrue();
+        assertThat(free.leases().isTaken(NETWORK, FIRST_ADDRESS)).isFalse();
     }
 
     @Test
     void theLastAllocatedAddressIsRememberedAfterItsRelease() {
-        View given = View.EMPTY.after(new Batch(Instant.EPOCH, List.of(putGuestWithAddress(1, FIRST + 4), putGuestWithAddress(2, FIRST + 2))));
-        View free = given.after(new Batch(Instant.EPOCH, List.of(new Change.Delete("guest", "guest2"))));
+        View allocated = View.EMPTY.after(new Batch(Instant.EPOCH, List.of(putGuestWithAddress(1, FIRST_ADDRESS + 4), putGuestWithAddress(2, FIRST_ADDRESS + 2))));
+        View free = allocated.after(new Batch(Instant.EPOCH, List.of(new Change.Delete("guest", "guest2"))));
 
-        assertThat(free.leases().lastAllocated(NETWORK, FIRST, FIRST + SIZE)).hasValue(FIRST + 2);
-        assertThat(Snapshot.read(Snapshot.write(free)).leases().lastAllocated(NETWORK, FIRST, FIRST + SIZE))
-                .hasValue(FIRST + 2);
-        assertThat(free.leases().lastAllocated(NETWORK, FIRST + 3, FIRST + SIZE)).hasValue(FIRST + 4);
-        assertThat(free.leases().lastAllocated(NETWORK, FIRST + 5, FIRST + SIZE)).isEmpty();
+        assertThat(free.leases().lastAllocated(NETWORK, FIRST_ADDRESS, FIRST_ADDRESS + ADDRESS_COUNT)).hasValue(FIRST_ADDRESS + 2);
+        assertThat(Snapshot.read(Snapshot.write(free)).leases().lastAllocated(NETWORK, FIRST_ADDRESS, FIRST_ADDRESS + ADDRESS_COUNT))
+                .hasValue(FIRST_ADDRESS + 2);
+        assertThat(free.leases().lastAllocated(NETWORK, FIRST_ADDRESS + 3, FIRST_ADDRESS + ADDRESS_COUNT)).hasValue(FIRST_ADDRESS + 4);
+        assertThat(free.leases().lastAllocated(NETWORK, FIRST_ADDRESS + 5, FIRST_ADDRESS + ADDRESS_COUNT)).isEmpty();
     }
 
     private static void assertIndexMatches(AddressLeases leases, TreeSet<Long> taken, long from, long to) {

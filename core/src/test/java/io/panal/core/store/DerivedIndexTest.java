@@ -28,18 +28,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// After any sequence of batches, the derived values equal the results of a search through all objects.
 class DerivedIndexTest {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
-    private static final int MOST = 6;
+    private static final int IDS_PER_KIND = 6;
 
-    private SplittableRandom chance = new SplittableRandom();
+    private SplittableRandom random = new SplittableRandom();
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void derivedValuesMatchAFullScan(long seed) {
-        chance = new SplittableRandom(seed);
+        random = new SplittableRandom(seed);
         View view = View.EMPTY;
         for (int step = 0; step < 400; step++) {
             Draft draft = new Draft(view, NOW.plusSeconds(step));
-            for (int change = chance.nextInt(8); change >= 0; change--) {
+            for (int change = random.nextInt(8); change >= 0; change--) {
                 applyRandomChange(draft);
             }
             assertDerivedValues(draft.view());
@@ -56,22 +56,22 @@ class DerivedIndexTest {
     }
 
     private <T> Id<T> randomId(String kind) {
-        return new Id<>(kind + chance.nextInt(MOST));
+        return new Id<>(kind + random.nextInt(IDS_PER_KIND));
     }
 
     private void applyRandomChange(Draft draft) {
         View view = draft.view();
-        switch (chance.nextInt(10)) {
+        switch (random.nextInt(10)) {
             case 0 -> draft.put(Node.create(randomId("node"), Node.Role.WORKER, "192.168.0.1"));
             case 1 -> draft.delete(Kind.NODE, randomId("node"));
             case 2 -> addOrDeleteRevision(draft);
             case 3, 4, 5 -> {
                 List<Revision> revisions = List.copyOf(view.revisions().all());
                 if (!revisions.isEmpty()) {
-                    Revision revision = revisions.get(chance.nextInt(revisions.size()));
-                    int slot = chance.nextInt(MOST);
+                    Revision revision = revisions.get(random.nextInt(revisions.size()));
+                    int slot = random.nextInt(IDS_PER_KIND);
                     draft.put(Task.create(
-                            new Id<>("task" + chance.nextInt(1_000_000)),
+                            new Id<>("task" + random.nextInt(1_000_000)),
                             new Task.Origin(revision.serviceId(), slot, revision.id(), 0),
                             TaskState.RUNNING,
                             NOW));
@@ -80,7 +80,7 @@ class DerivedIndexTest {
             default -> {
                 List<Task> tasks = List.copyOf(view.tasks().all());
                 if (!tasks.isEmpty()) {
-                    advanceTask(tasks.get(chance.nextInt(tasks.size())), draft);
+                    advanceTask(tasks.get(random.nextInt(tasks.size())), draft);
                 }
             }
         }
@@ -94,9 +94,9 @@ class DerivedIndexTest {
             String json = """
                 {"Resources": {"Reservations": {"NanoCPUs": %d, "MemoryBytes": %d, "GenericResources":
                 [{"DiscreteResourceSpec": {"Kind": "gpu", "Value": 1}}]}}}
-                """.formatted(chance.nextInt(3), chance.nextInt(3));
+                """.formatted(random.nextInt(3), random.nextInt(3));
             TaskSpec spec = Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), TaskSpec.class);
-            PortConfig port = new PortConfig("", Protocol.TCP, 80, 80 + chance.nextInt(2), PublishMode.HOST);
+            PortConfig port = new PortConfig("", Protocol.TCP, 80, 80 + random.nextInt(2), PublishMode.HOST);
             draft.put(new Revision(id, Meta.UNSTAMPED, randomId("service"), spec, List.of(port), ""));
         } else if (!isUsed) {
             draft.delete(Kind.REVISION, id);
@@ -104,15 +104,15 @@ class DerivedIndexTest {
     }
 
     private void advanceTask(Task task, Draft draft) {
-        if (task.isEnded() || chance.nextInt(6) == 0) {
+        if (task.isEnded() || random.nextInt(6) == 0) {
             draft.delete(Kind.TASK, task.id());
         } else if (!task.isAssigned()) {
             draft.put(task.assignedTo(randomId("node"), NOW));
-        } else if (chance.nextInt(3) == 0) {
+        } else if (random.nextInt(3) == 0) {
             draft.put(task.withDesiredState(task.isDesired() ? TaskState.SHUTDOWN : TaskState.REMOVE));
         } else {
             TaskState next = List.of(TaskState.RUNNING, TaskState.FAILED, TaskState.COMPLETE)
-                    .get(chance.nextInt(3));
+                    .get(random.nextInt(3));
             draft.put(task.withReportedStatus(TaskStatus.of(NOW, next, "")));
         }
     }
@@ -120,7 +120,7 @@ class DerivedIndexTest {
     private static void assertDerivedValues(View view) {
         List<Task> all = List.copyOf(view.tasks().all());
         assertThat(all).isSortedAccordingTo(Comparator.comparing(Task::id));
-        for (int i = 0; i < MOST; i++) {
+        for (int i = 0; i < IDS_PER_KIND; i++) {
             assertServiceIndexes(new Id<>("service" + i), all, view);
             assertNodeIndexes(new Id<>("node" + i), all, view);
             Id<Revision> revision = new Id<>("revision" + i);
@@ -162,7 +162,7 @@ class DerivedIndexTest {
                         .toList(),
                 ofService);
         List<Integer> slots = new ArrayList<>();
-        for (int slot = 0; slot < MOST; slot++) {
+        for (int slot = 0; slot < IDS_PER_KIND; slot++) {
             int number = slot;
             List<Task> inSlot = ofService.stream()
                     .filter(task -> task.origin().slot() == number)
@@ -190,7 +190,7 @@ class DerivedIndexTest {
             load = load.adjust(Reservation.of(view.revisionOf(task)), 1, task.isDesired() ? 1 : 0);
         }
         assertThat(view.loads().of(node)).isEqualTo(load);
-        for (int i = 0; i < MOST; i++) {
+        for (int i = 0; i < IDS_PER_KIND; i++) {
             Id<Service> service = new Id<>("service" + i);
             assertThat(view.loads().taskCount(service, node)).isEqualTo((int) held.stream()
                     .filter(task -> task.isDesired() && task.serviceId().equals(service))

@@ -19,21 +19,21 @@ class PersistentSortedSetTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 50, 5_000})
     void matchesATreeSetUnderRandomInsertsAndRemovals(int within) {
-        var chance = new SplittableRandom(within);
+        var random = new SplittableRandom(within);
         TreeSet<Integer> expected = new TreeSet<>();
         PersistentSortedSet<Integer> sorted = PersistentSortedSet.empty(ORDER);
         for (int step = 0; step < 20_000; step++) {
-            int value = chance.nextInt(within);
+            int value = random.nextInt(within);
             // The set grows at first, and is empty in the end.
-            boolean puts = chance.nextInt(20_000) > step;
+            boolean puts = random.nextInt(20_000) > step;
             PersistentSortedSet<Integer> previous = sorted;
             int previousSize = expected.size();
             sorted = withEdit(sorted, value, puts);
-            boolean isOther = puts ? expected.add(value) : expected.remove(value);
+            boolean isChanged = puts ? expected.add(value) : expected.remove(value);
             assertThat(previous.size()).isEqualTo(previousSize);
             assertThat(sorted.size())
                     .isEqualTo(expected.size())
-                    .isEqualTo(previousSize + (isOther ? puts ? 1 : -1 : 0));
+                    .isEqualTo(previousSize + (isChanged ? puts ? 1 : -1 : 0));
             assertThat(sorted.find(ORDER.rangeOf(value)).isPresent()).isEqualTo(puts);
             if (step % 500 == 0) {
                 assertThat(sorted.all()).containsExactlyElementsOf(expected);
@@ -58,23 +58,23 @@ class PersistentSortedSetTest {
         }
     }
 
-    /// @param most changes at once; they fall into a narrow or a wide range, so that whole branches come and go
+    /// @param scale changes at once; they fall into a narrow or a wide range, so that whole branches come and go
     @ParameterizedTest
     @ValueSource(ints = {3, 100, 20_000})
-    void aBulkEditMatchesSingleEditsAndLeavesThePreviousSetUnchanged(int most) {
-        var chance = new SplittableRandom(most);
+    void aBulkEditMatchesSingleEditsAndLeavesThePreviousSetUnchanged(int scale) {
+        var random = new SplittableRandom(scale);
         TreeSet<Integer> expected = new TreeSet<>();
         PersistentSortedSet<Integer> sorted = PersistentSortedSet.empty(ORDER);
         for (int round = 0; round < 200; round++) {
             List<Integer> before = List.copyOf(expected);
             PersistentSortedSet<Integer> previous = sorted;
             PersistentSortedSet.Editor<Integer> editor = sorted.edit();
-            int range = 1 + chance.nextInt(most);
-            int from = chance.nextInt(most);
-            int putsOfFour = chance.nextInt(5);
-            for (int i = chance.nextInt(2 * most); i > 0; i--) {
-                int value = from + chance.nextInt(range);
-                boolean puts = chance.nextInt(4) < putsOfFour;
+            int range = 1 + random.nextInt(scale);
+            int from = random.nextInt(scale);
+            int putsOfFour = random.nextInt(5);
+            for (int i = random.nextInt(2 * scale); i > 0; i--) {
+                int value = from + random.nextInt(range);
+                boolean puts = random.nextInt(4) < putsOfFour;
                 edit(editor, value, puts);
                 boolean _ = puts ? expected.add(value) : expected.remove(value);
             }
@@ -83,7 +83,7 @@ class PersistentSortedSetTest {
             assertThat(List.copyOf(previous.all())).isEqualTo(before);
             assertThat(List.copyOf(sorted.all())).isEqualTo(List.copyOf(expected));
             assertThat(sorted.find(ORDER.rangeOf(from)).isPresent()).isEqualTo(expected.contains(from));
-            assertThat(sorted.inRange(new PersistentSortedSet.KeyRange<>(0, 2L * most, element -> element < from ? 0 : 1)))
+            assertThat(sorted.inRange(new PersistentSortedSet.KeyRange<>(0, 2L * scale, element -> element < from ? 0 : 1)))
                     .hasSameSizeAs(expected.headSet(from));
         }
     }
@@ -96,8 +96,8 @@ class PersistentSortedSetTest {
             sorted = withEdit(sorted, i, true);
         }
         int expected = 0;
-        for (int each : sorted.all()) {
-            assertThat(each).isEqualTo(expected++);
+        for (int element : sorted.all()) {
+            assertThat(element).isEqualTo(expected++);
         }
         assertThat(expected).isEqualTo(count);
     }

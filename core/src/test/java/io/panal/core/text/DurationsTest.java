@@ -70,7 +70,7 @@ class DurationsTest {
         "7776000, 3 months",
         "63072000, 2 years"
     })
-    void agesAreFormattedAsInDocker(long seconds, String shown) {
-        assertThat(Durations.human(seconds)).isEqualTo(shown);
+    void agesAreFormattedAsInDocker(long seconds, String expected) {
+        assertThat(Durations.human(seconds)).isEqualTo(expected);
     }
 }

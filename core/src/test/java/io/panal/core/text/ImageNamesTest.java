@@ -31,8 +31,8 @@ class ImageNamesTest {
         "web@sha256:12, web@sha256:12, web",
         "host:5000/web, host:5000/web, host:5000/web"
     })
-    void tablesShowADigestOnlyWithoutATag(String name, String shown, String repository) {
-        assertThat(ImageNames.displayName(name)).isEqualTo(shown);
+    void tablesShowADigestOnlyWithoutATag(String name, String expected, String repository) {
+        assertThat(ImageNames.displayName(name)).isEqualTo(expected);
         assertThat(ImageNames.repository(name)).isEqualTo(repository);
     }
 }

@@ -32,31 +32,31 @@ import java.util.stream.Stream;
 public final class AuditLog {
     private static final System.Logger LOG = System.getLogger(AuditLog.class.getName());
     private static final long FILE_BYTES_MAX = 10 << 20;
-    private static final int FILES = 10;
-    private static final int WAITING_MAX = 5_000;
+    private static final int ROTATED_FILES_MAX = 10;
+    private static final int PENDING_LINES_MAX = 5_000;
 
     /// For each user, and for all strangers together, so that a flood does not push the history out.
-    private static final int REFUSALS_A_MINUTE = 200;
-    private static final int OF_STRANGERS_A_MINUTE = 10;
+    private static final int REFUSALS_PER_MINUTE_MAX = 200;
+    private static final int UNAUTHENTICATED_PER_MINUTE_MAX = 10;
 
-    private static final int CHANGES_A_MINUTE = 600;
+    private static final int CHANGES_PER_MINUTE_MAX = 600;
     /// Refusals have their own files, so that they never push a change out.
-    private static final String REFUSALS = "refused.log";
-    private static final String CHANGES = "audit.log";
+    private static final String REFUSALS_FILE = "refused.log";
+    private static final String CHANGES_FILE = "audit.log";
 
-    private static final Duration READING_INTERVAL = Duration.ofHours(1);
+    private static final Duration REPEATED_READ_INTERVAL = Duration.ofHours(1);
 
     private record ReadKey(String user, String key, String from, int version) {}
 
     private final Path directory;
-    private final Map<ReadKey, Deadline> readings = new HashMap<>();
-    private final Map<String, Integer> changes = new HashMap<>();
-    private final Deque<AuditLine> waiting = new ArrayDeque<>();
-    private final Map<String, Integer> refusals = new HashMap<>();
+    private final Map<ReadKey, Deadline> recentReads = new HashMap<>();
+    private final Map<String, Integer> changeCountsByUser = new HashMap<>();
+    private final Deque<AuditLine> pendingLines = new ArrayDeque<>();
+    private final Map<String, Integer> refusalCountsByUser = new HashMap<>();
 
     /// By user: lines that were left out, and not yet counted in a line of their own.
-    private final Map<String, Integer> omitted = new TreeMap<>();
-    private Deadline minute = Deadline.after(Duration.ofMinutes(1));
+    private final Map<String, Integer> omittedCountsByUser = new TreeMap<>();
+    private Deadline rateLimitWindow = Deadline.after(Duration.ofMinutes(1));
     private String failure = "";
 
     public AuditLog(Path directory) {
@@ -73,29 +73,29 @@ public final class AuditLog {
 
     /// Whether a user must wait before the next change, because no line about a change is left out.
     synchronized boolean isOverBudget(String user) {
-        return !minute.isOver() && changes.getOrDefault(user, 0) >= CHANGES_A_MINUTE;
+        return !rateLimitWindow.isOver() && changeCountsByUser.getOrDefault(user, 0) >= CHANGES_PER_MINUTE_MAX;
     }
 
     /// Adds one line an hour for each reader, because clients such as the dashboard poll.
     ///
     /// @param version differs if what was read has changed, which gets a line at once
     synchronized void addRead(AuditLine line, int version) {
-        readings.values().removeIf(Deadline::isOver);
+        recentReads.values().removeIf(Deadline::isOver);
         var reading = new ReadKey(line.user(), line.key(), line.from(), version);
-        if (readings.putIfAbsent(reading, Deadline.after(READING_INTERVAL)) == null) {
+        if (recentReads.putIfAbsent(reading, Deadline.after(REPEATED_READ_INTERVAL)) == null) {
             add(line);
         }
     }
 
     synchronized void add(AuditLine line) {
-        changes.merge(line.user(), isRefusal(line) ? 0 : 1, Integer::sum);
+        changeCountsByUser.merge(line.user(), isRefusal(line) ? 0 : 1, Integer::sum);
         boolean isFlood = isRefusal(line)
-                && refusals.merge(line.user(), 1, Integer::sum)
-                        > (line.status() == 401 ? OF_STRANGERS_A_MINUTE : REFUSALS_A_MINUTE);
-        if (isFlood || waiting.size() >= WAITING_MAX) {
-            omitted.merge(line.user(), 1, Integer::sum);
+                && refusalCountsByUser.merge(line.user(), 1, Integer::sum)
+                        > (line.status() == 401 ? UNAUTHENTICATED_PER_MINUTE_MAX : REFUSALS_PER_MINUTE_MAX);
+        if (isFlood || pendingLines.size() >= PENDING_LINES_MAX) {
+            omittedCountsByUser.merge(line.user(), 1, Integer::sum);
         } else {
-            waiting.add(line);
+            pendingLines.add(line);
         }
         var _ = flush();
     }
@@ -104,8 +104,8 @@ public final class AuditLog {
     ///
     /// @return why that has failed
     public synchronized Optional<String> flush() {
-        if (minute.isOver() && waiting.size() < WAITING_MAX) {
-            omitted.forEach((user, count) -> waiting.add(new AuditLine(
+        if (rateLimitWindow.isOver() && pendingLines.size() < PENDING_LINES_MAX) {
+            omittedCountsByUser.forEach((user, count) -> pendingLines.add(new AuditLine(
                     Instant.now(),
                     "",
                     user,
@@ -117,14 +117,14 @@ public final class AuditLog {
                     List.of(),
                     "unknown",
                     0)));
-            omitted.clear();
-            refusals.clear();
-            changes.clear();
-            minute = Deadline.after(Duration.ofMinutes(1));
+            omittedCountsByUser.clear();
+            refusalCountsByUser.clear();
+            changeCountsByUser.clear();
+            rateLimitWindow = Deadline.after(Duration.ofMinutes(1));
         }
         try {
-            for (; !waiting.isEmpty(); waiting.remove()) {
-                append(waiting.element());
+            for (; !pendingLines.isEmpty(); pendingLines.remove()) {
+                append(pendingLines.element());
             }
             failure = "";
         } catch (IOException full) {
@@ -139,13 +139,13 @@ public final class AuditLog {
 
     /// Not by a channel, which the interrupt of a client that has left would close.
     private void append(AuditLine line) throws IOException {
-        String name = isRefusal(line) ? REFUSALS : CHANGES;
+        String name = isRefusal(line) ? REFUSALS_FILE : CHANGES_FILE;
         long length = file(name, 0).toFile().length();
         if (length == 0) {
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }
-        for (int age = FILES - 1; length > FILE_BYTES_MAX && age > 0; age--) {
+        for (int age = ROTATED_FILES_MAX - 1; length > FILE_BYTES_MAX && age > 0; age--) {
             if (Files.exists(file(name, age - 1))) {
                 Files.move(file(name, age - 1), file(name, age), StandardCopyOption.REPLACE_EXISTING);
             }
@@ -163,17 +163,17 @@ public final class AuditLog {
     public List<AuditLine> read(Predicate<AuditLine> matches, int count) throws IOException {
         List<AuditLine> found;
         synchronized (this) {
-            found = new ArrayList<>(waiting.stream().filter(matches).toList());
+            found = new ArrayList<>(pendingLines.stream().filter(matches).toList());
         }
-        found.addAll(read(CHANGES, matches, count));
-        found.addAll(read(REFUSALS, matches, count));
+        found.addAll(read(CHANGES_FILE, matches, count));
+        found.addAll(read(REFUSALS_FILE, matches, count));
         found.sort(Comparator.comparing(AuditLine::time));
         return found.subList(Math.max(0, found.size() - count), found.size());
     }
 
     private List<AuditLine> read(String name, Predicate<AuditLine> matches, int count) throws IOException {
         List<AuditLine> found = new ArrayList<>();
-        for (int age = 0; age < FILES && found.size() < count; age++) {
+        for (int age = 0; age < ROTATED_FILES_MAX && found.size() < count; age++) {
             Deque<AuditLine> last = new ArrayDeque<>();
             try (Stream<String> lines =
                     Files.exists(file(name, age)) ? Files.lines(file(name, age), ISO_8859_1) : Stream.empty()) {

@@ -69,11 +69,11 @@ public final class Caller {
     private Optional<View> view = Optional.empty();
     private String name = "";
     private Optional<MemoryAccount.Claim> memory = Optional.empty();
-    private ChangedFields changed;
+    private ChangedFields changedFields;
 
     /// Whether its 404 hides something that exists.
     boolean isDenied;
-    boolean isWritten;
+    boolean isAuditDone;
     List<String> labelFilters = List.of();
     private volatile boolean hasSubmitted;
 
@@ -81,7 +81,7 @@ public final class Caller {
         this.route = route;
         this.call = call;
         this.isRelayed = isRelayed;
-        changed = new ChangedFields(
+        changedFields = new ChangedFields(
                 call.names().getOrDefault("id", call.names().getOrDefault("name", "")), "", List.of());
     }
 
@@ -153,7 +153,7 @@ public final class Caller {
     }
 
     /// Responds to the request, and charges the memory for that to this caller.
-    void respond(Endpoint endpoint, Call allowed) throws IOException {
+    void respond(Endpoint endpoint, Call authorizedCall) throws IOException {
         boolean isRelayedUser =
                 isRelayed && call.exchange().header(DEPLOYER_HEADER).isPresent();
         MemoryOwner owner =
@@ -163,7 +163,7 @@ public final class Caller {
                 if (owner.isUser()) {
                     claimMemory(operation().map(BUFFER_BYTES::get).orElse(0), MEMORY_TIMEOUT);
                 }
-                endpoint.respond(allowed);
+                endpoint.respond(authorizedCall);
                 return true;
             });
         } finally {
@@ -171,10 +171,10 @@ public final class Caller {
         }
     }
 
-    void setIdentity(Optional<User> known, Optional<View> confirmed) {
-        user = known;
-        view = confirmed;
-        name = known.map(User::name).orElse("unknown");
+    void setIdentity(Optional<User> knownUser, Optional<View> clusterState) {
+        user = knownUser;
+        view = clusterState;
+        name = knownUser.map(User::name).orElse("unknown");
     }
 
     public Optional<Operation> operation() {
@@ -220,10 +220,10 @@ public final class Caller {
         return name;
     }
 
-    private static String accountName(int id) {
-        String number = Integer.toUnsignedString(id);
+    private static String accountName(int uid) {
+        String number = Integer.toUnsignedString(uid);
         try {
-            return id == 0
+            return uid == 0
                     ? "root"
                     : Files.readAllLines(Path.of("/etc/passwd"), ISO_8859_1).stream()
                             .map(line -> line.split(":", 4))
@@ -238,7 +238,7 @@ public final class Caller {
 
     /// The name in the path, until [#recordChange] knows better.
     String objectName() {
-        return changed.object();
+        return changedFields.object();
     }
 
     /// Its command is on its way to the leader.
@@ -253,7 +253,7 @@ public final class Caller {
 
     /// Without an object, it keeps the one that it has.
     void recordChange(ChangedFields next) {
-        changed = next.object().isEmpty() ? new ChangedFields(changed.object(), changed.stack(), next.fields()) : next;
+        changedFields = next.object().isEmpty() ? new ChangedFields(changedFields.object(), changedFields.stack(), next.fields()) : next;
     }
 
     /// An administrator's `GET /swarm` contains the join tokens.
@@ -307,9 +307,9 @@ public final class Caller {
                 key,
                 from,
                 readsJoinTokens() && status == 200 ? "swarm.join-tokens" : action(),
-                Printable.line(changed.object(), NAME_MAX),
-                Printable.line(changed.stack(), NAME_MAX),
-                changed.fields(),
+                Printable.line(changedFields.object(), NAME_MAX),
+                Printable.line(changedFields.stack(), NAME_MAX),
+                changedFields.fields(),
                 result,
                 status);
     }

@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 ///
 /// The work gets a platform thread: Java does not preempt virtual ones, and heartbeats need their few carriers.
 public final class CostlyRequestLimiter {
-    private final Semaphore ofAll = new Semaphore(1, true);
+    private final Semaphore executionPermit = new Semaphore(1, true);
     /// Users queue here first, so that an administrator waits for only one of them.
-    private final Semaphore ofUsers = new Semaphore(1, true);
+    private final Semaphore nonAdminPermit = new Semaphore(1, true);
     private final Duration queueTimeout;
 
     public CostlyRequestLimiter(Duration queueTimeout) {
@@ -25,7 +25,7 @@ public final class CostlyRequestLimiter {
     /// @param isLimited whether the caller is no administrator
     /// @throws HttpRefusal 503 if the work's turn does not come in time
     public <T> T run(boolean isLimited, Supplier<T> work) throws IOException {
-        Semaphore queue = isLimited ? ofUsers : ofAll;
+        Semaphore queue = isLimited ? nonAdminPermit : executionPermit;
         try {
             if (!queue.tryAcquire(queueTimeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new HttpRefusal(

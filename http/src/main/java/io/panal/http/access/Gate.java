@@ -32,7 +32,7 @@ import java.util.concurrent.Semaphore;
 
 /// The one place where a request of the Engine API is let in or refused, and where its audit line is written.
 public final class Gate {
-    private static final int REQUESTS_OF_A_USER = 100;
+    private static final int OPEN_REQUESTS_PER_USER_MAX = 100;
     private static final int TARGET_CHARACTERS_MAX = 32 << 10;
 
     /// Without word from a leader for so long, a user's open requests end: the user may have been removed.
@@ -51,13 +51,13 @@ public final class Gate {
 
     private final State state;
     private final AuditLog audit;
-    private final Map<Id<User>, Integer> counts = new ConcurrentHashMap<>();
-    private final Set<Caller> open = ConcurrentHashMap.newKeySet();
+    private final Map<Id<User>, Integer> openRequestCounts = new ConcurrentHashMap<>();
+    private final Set<Caller> activeCallers = ConcurrentHashMap.newKeySet();
 
     /// An unknown key may be newer than this manager's copy, but strangers must not keep the leader busy.
-    private final Semaphore unknown = new Semaphore(2);
-    private final Semaphore renewing = new Semaphore(1);
-    private volatile Stopwatch confirmed = Stopwatch.start();
+    private final Semaphore unknownKeyPermits = new Semaphore(2);
+    private final Semaphore leaseRenewalPermit = new Semaphore(1);
+    private volatile Stopwatch sinceLeaderConfirmation = Stopwatch.start();
 
     public Gate(State state, AuditLog audit) {
         this.state = state;
@@ -68,7 +68,7 @@ public final class Gate {
     public void admitAdministrator(String route, Call call, Endpoint endpoint) throws IOException {
         var caller = new Caller(route, call, false);
         Optional<View> view = caller.isAudited() || caller.readsJoinTokens() ? state.localView() : Optional.empty();
-        caller.isWritten = view.isEmpty();
+        caller.isAuditDone = view.isEmpty();
         if (view.isPresent()) {
             // Both must be read before they are gone.
             String _ = caller.name();
@@ -94,18 +94,18 @@ public final class Gate {
                         : _ -> {
                             User user = authenticate(caller);
                             try {
-                                if (counts.merge(user.id(), 1, Integer::sum) > REQUESTS_OF_A_USER) {
+                                if (openRequestCounts.merge(user.id(), 1, Integer::sum) > OPEN_REQUESTS_PER_USER_MAX) {
                                     throw new HttpRefusal(
                                             429,
                                             "user %s has %d open requests at this manager: end some of them"
-                                                    .formatted(user.name(), REQUESTS_OF_A_USER));
+                                                    .formatted(user.name(), OPEN_REQUESTS_PER_USER_MAX));
                                 }
                                 User _ = identify(caller, Optional.of(confirmWithLeader()));
-                                open.add(caller);
+                                activeCallers.add(caller);
                                 caller.respond(endpoint, authorize(caller));
                             } finally {
-                                open.remove(caller);
-                                counts.computeIfPresent(user.id(), (_, count) -> count == 1 ? null : count - 1);
+                                activeCallers.remove(caller);
+                                openRequestCounts.computeIfPresent(user.id(), (_, count) -> count == 1 ? null : count - 1);
                             }
                         });
     }
@@ -120,13 +120,13 @@ public final class Gate {
         } catch (HttpRefusal refused) {
             if (caller.user().filter(User::isRemoved).isPresent()
                     || caller.call.exchange().certificate().isEmpty()
-                    || !unknown.tryAcquire()) {
+                    || !unknownKeyPermits.tryAcquire()) {
                 throw refused;
             }
             try {
                 return identify(caller, Optional.of(confirmWithLeader()));
             } finally {
-                unknown.release();
+                unknownKeyPermits.release();
             }
         }
     }
@@ -153,7 +153,7 @@ public final class Gate {
     private View confirmWithLeader() throws IOException {
         try {
             View view = state.view();
-            confirmed = Stopwatch.start();
+            sinceLeaderConfirmation = Stopwatch.start();
             return view;
         } catch (HttpRefusal refused) {
             throw new HttpRefusal(503, "this manager cannot check a user's key now: " + refused.message());
@@ -174,7 +174,7 @@ public final class Gate {
     /// @return the call with its object's id, because a name may mean another object a moment later
     private Call authorize(Caller caller) throws HttpRefusal {
         Call call = caller.call;
-        String asked = caller.objectName();
+        String nameOrId = caller.objectName();
         Optional<Stored<?>> object = resolveObject(caller, caller.view().orElseThrow());
         if (caller.nonAdminUser().isEmpty()) {
             return call;
@@ -185,16 +185,16 @@ public final class Gate {
                     "a user's request has at most %d characters in its path and query"
                             .formatted(TARGET_CHARACTERS_MAX));
         }
-        requireRight(caller, asked, object);
+        requireRight(caller, nameOrId, object);
         caller.labelFilters = labelFilters(call);
         requireSimplePatterns(call);
         if (caller.isAudited() && audit.isOverBudget(caller.name())) {
             throw new HttpRefusal(
                     429, "user %s has made too many changes: try again in a minute".formatted(caller.name()));
         }
-        Optional<String> unrecorded = caller.isAudited() ? audit.flush() : Optional.empty();
-        if (unrecorded.isPresent()) {
-            throw new HttpRefusal(503, unrecorded.get() + ". Until then, only administrators change anything here");
+        Optional<String> auditFailure = caller.isAudited() ? audit.flush() : Optional.empty();
+        if (auditFailure.isPresent()) {
+            throw new HttpRefusal(503, auditFailure.get() + ". Until then, only administrators change anything here");
         }
         Operation operation = caller.operation().orElseThrow();
         if (object.isEmpty() || !call.names().containsKey("id")) {
@@ -221,7 +221,7 @@ public final class Gate {
         }
     }
 
-    private static void requireRight(Caller caller, String asked, Optional<Stored<?>> object) throws HttpRefusal {
+    private static void requireRight(Caller caller, String nameOrId, Optional<Stored<?>> object) throws HttpRefusal {
         User user = caller.user().orElseThrow();
         Visibility visibility = caller.visibility().orElseThrow();
         Access.Right right = requiredRight(caller);
@@ -235,17 +235,17 @@ public final class Gate {
         }
         Operation.Subject subject = caller.operation().orElseThrow().subject();
         // A removed task is not in the state, so its endpoint judges by the stack of its kept log.
-        boolean mayBeKept = subject == Operation.Subject.TASK && object.isEmpty() && asked.matches("[a-z0-9]{25}");
+        boolean mayBeKept = subject == Operation.Subject.TASK && object.isEmpty() && nameOrId.matches("[a-z0-9]{25}");
         if (subject != Operation.Subject.NONE
                 && !mayBeKept
-                && !asked.isEmpty()
+                && !nameOrId.isEmpty()
                 && object.filter(visibility::isVisible).isEmpty()) {
             caller.isDenied = object.isPresent();
             throw new HttpRefusal(
                     404,
                     subject == Operation.Subject.CONTAINER
-                            ? "No such container: " + asked
-                            : "%s %s not found".formatted(subject.name().toLowerCase(Locale.ROOT), asked));
+                            ? "No such container: " + nameOrId
+                            : "%s %s not found".formatted(subject.name().toLowerCase(Locale.ROOT), nameOrId));
         }
         var deployer = new Deployer(user, visibility.view());
         Optional<String> reason =
@@ -283,24 +283,24 @@ public final class Gate {
     }
 
     private void writeAuditLine(Caller caller, int status) {
-        if (!caller.isWritten && caller.readsJoinTokens() && status == 200) {
+        if (!caller.isAuditDone && caller.readsJoinTokens() && status == 200) {
             audit.addRead(
                     caller.toAuditLine(status),
                     state.localView()
                             .flatMap(View::cluster)
                             .map(swarm -> swarm.authority().joinTokens())
                             .hashCode());
-        } else if (!caller.isWritten
+        } else if (!caller.isAuditDone
                 && (caller.isAudited() || caller.isDenied || status == 401 || status == 403 || status == 429)) {
             audit.add(caller.toAuditLine(status));
         }
-        caller.isWritten = true;
+        caller.isAuditDone = true;
     }
 
     /// Ends the open requests of users who have changed, or whose key has expired. Does not block.
     void revalidateOpenRequests() {
         Optional<View> view = state.localView();
-        for (Caller caller : open) {
+        for (Caller caller : activeCallers) {
             User admitted = caller.user().orElseThrow();
             boolean isValid = view.flatMap(current -> current.users().find(admitted.id()))
                     .filter(now -> now.meta().version().index()
@@ -310,11 +310,11 @@ public final class Gate {
             // Administrators who change themselves need the answer.
             boolean isOwnChange =
                     admitted.rights().admin() && caller.action().startsWith("user.") && caller.hasSubmitted();
-            if ((!isValid && !isOwnChange) || confirmed.hasReached(LEASE)) {
+            if ((!isValid && !isOwnChange) || sinceLeaderConfirmation.hasReached(LEASE)) {
                 caller.call.exchange().disconnect();
             }
         }
-        if (!open.isEmpty() && confirmed.hasReached(Duration.ofSeconds(1)) && renewing.tryAcquire()) {
+        if (!activeCallers.isEmpty() && sinceLeaderConfirmation.hasReached(Duration.ofSeconds(1)) && leaseRenewalPermit.tryAcquire()) {
             Thread.ofVirtual().start(this::renewLease);
         }
     }
@@ -325,7 +325,7 @@ public final class Gate {
         } catch (IOException _) {
             // The lease runs out.
         } finally {
-            renewing.release();
+            leaseRenewalPermit.release();
         }
     }
 }

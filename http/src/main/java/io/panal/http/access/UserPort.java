@@ -28,7 +28,7 @@ public final class UserPort implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(UserPort.class.getName());
 
     /// The certificate is made anew each day.
-    private static final Duration VALIDITY = Duration.ofDays(90);
+    private static final Duration CERTIFICATE_VALIDITY = Duration.ofDays(90);
 
     /// @param addresses this manager's own names and addresses
     /// @param firewall gets the port while it is open
@@ -40,10 +40,10 @@ public final class UserPort implements AutoCloseable {
     private final Gate gate;
     private final Gate.State state;
     private final Host host;
-    private final Semaphore changed = new Semaphore(0);
+    private final Semaphore stateChangeSignal = new Semaphore(0);
     private final Thread thread;
     private Optional<HttpServer> server = Optional.empty();
-    private Optional<CertificateInputs> served = Optional.empty();
+    private Optional<CertificateInputs> currentCertificateInputs = Optional.empty();
     private boolean isClosed;
     private volatile Optional<String> problem = Optional.empty();
 
@@ -56,7 +56,7 @@ public final class UserPort implements AutoCloseable {
 
     /// The swarm's state has changed. Does not block.
     public void onStateChanged() {
-        changed.release();
+        stateChangeSignal.release();
     }
 
     private void run() {
@@ -64,8 +64,8 @@ public final class UserPort implements AutoCloseable {
         try {
             while (true) {
                 // A manager that is starting has its state before this node counts as one.
-                isHinted = changed.tryAcquire(reconcile() || isHinted ? 1 : Long.MAX_VALUE, TimeUnit.SECONDS);
-                changed.drainPermits();
+                isHinted = stateChangeSignal.tryAcquire(reconcile() || isHinted ? 1 : Long.MAX_VALUE, TimeUnit.SECONDS);
+                stateChangeSignal.drainPermits();
                 gate.revalidateOpenRequests();
             }
         } catch (InterruptedException _) {
@@ -79,12 +79,12 @@ public final class UserPort implements AutoCloseable {
     public synchronized boolean reconcile() {
         Optional<View> view = isClosed ? Optional.empty() : state.localView();
         Optional<CertificateInputs> desired = view.flatMap(View::userCa)
-                .map(authority -> new CertificateInputs(
-                        authority, host.addresses().get(), Instant.now().truncatedTo(ChronoUnit.DAYS)));
+                .map(ca -> new CertificateInputs(
+                        ca, host.addresses().get(), Instant.now().truncatedTo(ChronoUnit.DAYS)));
         try {
             if (desired.isEmpty()) {
                 stop();
-            } else if (!desired.equals(served)) {
+            } else if (!desired.equals(currentCertificateInputs)) {
                 serve(desired.get());
             }
             problem = Optional.empty();
@@ -96,7 +96,7 @@ public final class UserPort implements AutoCloseable {
     }
 
     private void serve(CertificateInputs desired) throws IOException {
-        var authority = new TlsContexts.CertifiedKey(
+        var ca = new TlsContexts.CertifiedKey(
                 Pem.certificates(desired.ca().certificate()),
                 Pem.key(desired.ca().key()));
         var hosts = Stream.of(desired.addresses(), desired.ca().hosts(), List.of("localhost", "127.0.0.1"))
@@ -108,17 +108,17 @@ public final class UserPort implements AutoCloseable {
         server.orElseThrow()
                 .listenForAnyKey(
                         new InetSocketAddress(User.PORT),
-                        Certificates.server(hosts, authority, desired.day().plus(VALIDITY)));
-        served = Optional.of(desired);
-        changed.release();
+                        Certificates.server(hosts, ca, desired.day().plus(CERTIFICATE_VALIDITY)));
+        currentCertificateInputs = Optional.of(desired);
+        stateChangeSignal.release();
         host.firewall().accept(Optional.of(User.PORT));
     }
 
     private void stop() {
-        if (served.isPresent() && !isClosed) {
+        if (currentCertificateInputs.isPresent() && !isClosed) {
             host.firewall().accept(Optional.empty());
         }
-        served = Optional.empty();
+        currentCertificateInputs = Optional.empty();
         try {
             if (server.isPresent()) {
                 server.get().close();

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 /// Source: prometheus.io, "Exposition formats".
 public final class Exposition {
     /// The media type of [#text].
-    public static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
+    public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final StringBuilder text = new StringBuilder();
 

@@ -11,8 +11,8 @@ import java.util.function.ToDoubleFunction;
 public final class TrafficMetrics {
     private TrafficMetrics() {}
 
-    public static void write(Exposition out, Observation seen) {
-        List<TrafficStatus> routes = TrafficStatus.all("", seen);
+    public static void write(Exposition out, Observation observation) {
+        List<TrafficStatus> routes = TrafficStatus.all("", observation);
         write(out.family(Metric.PANAL_ROUTE_REQUESTS_TOTAL), routes, counts -> (double) counts.requests());
         write(out.family(Metric.PANAL_ROUTE_ERRORS_TOTAL), routes, counts -> (double) counts.errors());
         write(out.family(Metric.PANAL_ROUTE_TIMEOUTS_TOTAL), routes, counts -> (double) counts.timeouts());

@@ -19,16 +19,16 @@ import java.util.ArrayDeque;
 /// 383), which never occurs in valid UTF-8. Java's own conversion would replace such bytes and so name another
 /// file.
 public final class FileNames {
-    private static final int ESCAPE = 0xdc00;
+    private static final int SURROGATE_ESCAPE_OFFSET = 0xdc00;
     /// Java's conversion puts this in the place of unreadable bytes.
-    private static final char REPLACED = '\ufffd';
+    private static final char REPLACEMENT_CHARACTER = '\ufffd';
 
     private FileNames() {}
 
     /// The text for these bytes.
     public static String text(byte[] bytes) {
         String plain = new String(bytes, UTF_8);
-        return plain.indexOf(REPLACED) < 0 ? plain : decodeWithEscapes(bytes);
+        return plain.indexOf(REPLACEMENT_CHARACTER) < 0 ? plain : decodeWithEscapes(bytes);
     }
 
     private static String decodeWithEscapes(byte[] bytes) {
@@ -39,7 +39,7 @@ public final class FileNames {
                 result.isError();
                 result = decoder.decode(in, out, true)) {
             for (int i = 0; i < result.length(); i++) {
-                out.put((char) (ESCAPE | (in.get() & 0xff)));
+                out.put((char) (SURROGATE_ESCAPE_OFFSET | (in.get() & 0xff)));
             }
         }
         return out.flip().toString();
@@ -73,9 +73,9 @@ public final class FileNames {
     }
 
     private static boolean isEscape(String text, int at) {
-        char each = text.charAt(at);
-        return each >= ESCAPE + 0x80
-                && each <= ESCAPE + 0xff
+        char character = text.charAt(at);
+        return character >= SURROGATE_ESCAPE_OFFSET + 0x80
+                && character <= SURROGATE_ESCAPE_OFFSET + 0xff
                 && (at == 0 || !Character.isHighSurrogate(text.charAt(at - 1)));
     }
 
@@ -95,8 +95,8 @@ public final class FileNames {
             return Path.of(text);
         }
         var uri = new StringBuilder("file:///");
-        for (byte each : bytes(text.startsWith("/") ? text.substring(1) : text)) {
-            uri.append(each == '/' ? "/" : "%%%02X".formatted(each & 0xff));
+        for (byte nameByte : bytes(text.startsWith("/") ? text.substring(1) : text)) {
+            uri.append(nameByte == '/' ? "/" : "%%%02X".formatted(nameByte & 0xff));
         }
         Path path = Path.of(URI.create(uri.toString()));
         return text.startsWith("/") ? path : Path.of("/").relativize(path);
@@ -126,7 +126,7 @@ public final class FileNames {
     /// The name of this path.
     public static String text(Path path) {
         String plain = path.toString();
-        if (plain.indexOf(REPLACED) < 0) {
+        if (plain.indexOf(REPLACEMENT_CHARACTER) < 0) {
             return plain;
         }
         String uri = Path.of("/").resolve(path).toUri().getRawPath();

@@ -20,23 +20,23 @@ import java.util.Set;
 ///
 /// Source: POSIX `pax`, "ustar interchange format" and "pax header block"; GNU tar's long names and large numbers.
 public final class TarReader {
-    static final int BLOCK = 512;
+    static final int BLOCK_BYTES = 512;
     /// What the names of extended attributes begin with, in archives of GNU tar, Docker and others.
-    static final String ATTRIBUTE = "SCHILY.xattr.";
-    static final String CAPABILITIES = ATTRIBUTE + "security.capability";
+    static final String XATTR_KEY_PREFIX = "SCHILY.xattr.";
+    static final String CAPABILITIES_KEY = XATTR_KEY_PREFIX + "security.capability";
 
     /// For all extended headers and long names before one file together.
-    private static final int LARGEST_HEADERS_BYTES = 1 << 20;
+    private static final int EXTENDED_HEADERS_BYTES_MAX = 1 << 20;
 
     /// The last second whose nanoseconds fit into a long, in 2262. Later times become 1970, and so do GNU tar's
     /// negative ones, which [#parseNumberField] reads as huge.
-    private static final long LATEST_SECONDS = Long.MAX_VALUE / 1_000_000_000;
+    private static final long MTIME_SECONDS_MAX = Long.MAX_VALUE / 1_000_000_000;
 
-    private static final Set<String> USED_KEYS =
-            Set.of("path", "linkpath", "size", "uid", "gid", "mtime", CAPABILITIES);
+    private static final Set<String> SUPPORTED_PAX_KEYS =
+            Set.of("path", "linkpath", "size", "uid", "gid", "mtime", CAPABILITIES_KEY);
 
     private final InputStream in;
-    private long left;
+    private long remainingContentBytes;
     private long padding;
     private long position;
     private long headersBytes;
@@ -51,17 +51,17 @@ public final class TarReader {
         headersBytes = 0;
         while (true) {
             skipToNextHeader();
-            byte[] block = in.readNBytes(BLOCK);
+            byte[] block = in.readNBytes(BLOCK_BYTES);
             position += block.length;
-            if (block.length == 0 || (block.length == BLOCK && isZero(block))) {
+            if (block.length == 0 || (block.length == BLOCK_BYTES && isZero(block))) {
                 return Optional.empty();
             }
-            if (block.length < BLOCK) {
+            if (block.length < BLOCK_BYTES) {
                 throw new EOFException("unexpected EOF");
             }
             verifyChecksum(block);
-            left = parseNumberField(block, 124, 12);
-            padding = (BLOCK - left % BLOCK) % BLOCK;
+            remainingContentBytes = parseNumberField(block, 124, 12);
+            padding = (BLOCK_BYTES - remainingContentBytes % BLOCK_BYTES) % BLOCK_BYTES;
             switch (block[156]) {
                 case 'x' -> extended.putAll(parsePaxRecords(readExtendedHeader()));
                 case 'g' -> readExtendedHeader();
@@ -80,23 +80,23 @@ public final class TarReader {
 
             @Override
             public int read(byte[] bytes, int start, int length) throws IOException {
-                if (left == 0) {
+                if (remainingContentBytes == 0) {
                     return -1;
                 }
-                int count = in.read(bytes, start, (int) Math.min(length, left));
+                int count = in.read(bytes, start, (int) Math.min(length, remainingContentBytes));
                 if (count < 0) {
                     throw new EOFException("unexpected EOF");
                 }
-                left -= count;
+                remainingContentBytes -= count;
                 position += count;
                 return count;
             }
 
             @Override
             public long transferTo(OutputStream out) throws IOException {
-                long all = left;
-                byte[] piece = new byte[(int) Math.min(all, TarWriter.PIECE)];
-                while (left > 0) {
+                long all = remainingContentBytes;
+                byte[] piece = new byte[(int) Math.min(all, TarWriter.COPY_BUFFER_BYTES)];
+                while (remainingContentBytes > 0) {
                     out.write(piece, 0, read(piece, 0, piece.length));
                 }
                 return all;
@@ -113,18 +113,18 @@ public final class TarReader {
     /// last block: the docker client sends such archives if the Dockerfile is outside the context.
     private void skipToNextHeader() throws IOException {
         try {
-            in.skipNBytes(left);
+            in.skipNBytes(remainingContentBytes);
         } catch (EOFException _) {
             throw new EOFException("unexpected EOF");
         }
-        position += left + in.readNBytes((int) padding).length;
-        left = 0;
+        position += remainingContentBytes + in.readNBytes((int) padding).length;
+        remainingContentBytes = 0;
         padding = 0;
     }
 
     private static boolean isZero(byte[] block) {
-        for (byte each : block) {
-            if (each != 0) {
+        for (byte value : block) {
+            if (value != 0) {
                 return false;
             }
         }
@@ -132,20 +132,20 @@ public final class TarReader {
     }
 
     private static void verifyChecksum(byte[] block) throws IOException {
-        long sum = 0;
-        for (int i = 0; i < BLOCK; i++) {
-            sum += i >= 148 && i < 156 ? ' ' : block[i] & 0xff;
+        long checksum = 0;
+        for (int i = 0; i < BLOCK_BYTES; i++) {
+            checksum += i >= 148 && i < 156 ? ' ' : block[i] & 0xff;
         }
-        if (sum != parseNumberField(block, 148, 8)) {
+        if (checksum != parseNumberField(block, 148, 8)) {
             throw new IOException("archive/tar: invalid tar header");
         }
     }
 
     private byte[] readExtendedHeader() throws IOException {
-        if (left > LARGEST_HEADERS_BYTES - headersBytes) {
+        if (remainingContentBytes > EXTENDED_HEADERS_BYTES_MAX - headersBytes) {
             throw new IOException("archive/tar: header field too long");
         }
-        headersBytes += left;
+        headersBytes += remainingContentBytes;
         return content().readAllBytes();
     }
 
@@ -204,10 +204,10 @@ public final class TarReader {
             }
             String[] pair = FileNames.text(Arrays.copyOfRange(bytes, space + 1, at + length - 1))
                     .split("=", 2);
-            if (pair.length == 2 && pair[1].indexOf('\0') >= 0 && !pair[0].startsWith(ATTRIBUTE)) {
+            if (pair.length == 2 && pair[1].indexOf('\0') >= 0 && !pair[0].startsWith(XATTR_KEY_PREFIX)) {
                 throw new IOException("archive/tar: invalid tar header");
             }
-            if (USED_KEYS.contains(pair[0])) {
+            if (SUPPORTED_PAX_KEYS.contains(pair[0])) {
                 records.put(pair[0], pair.length == 2 ? pair[1] : "");
             }
             at += length;
@@ -221,8 +221,8 @@ public final class TarReader {
         name = extended.getOrDefault("path", prefix.isEmpty() ? name : prefix + "/" + name);
         TarEntry.Kind kind = parseTypeFlag(block[156], name);
         if (extended.containsKey("size")) {
-            left = parseDecimal(extended.get("size"));
-            padding = (BLOCK - left % BLOCK) % BLOCK;
+            remainingContentBytes = parseDecimal(extended.get("size"));
+            padding = (BLOCK_BYTES - remainingContentBytes % BLOCK_BYTES) % BLOCK_BYTES;
         }
         if (kind != TarEntry.Kind.FILE) {
             skipToNextHeader();
@@ -236,10 +236,10 @@ public final class TarReader {
                         extended.containsKey("uid") ? parseDecimal(extended.get("uid")) : parseNumberField(block, 108, 8),
                         extended.containsKey("gid") ? parseDecimal(extended.get("gid")) : parseNumberField(block, 116, 8)),
                 parseModificationTime(extended, parseNumberField(block, 136, 12)),
-                left,
+                remainingContentBytes,
                 extended.getOrDefault("linkpath", parseStringField(block, 157, 100)),
                 device.equals(TarEntry.Device.NONE) ? TarEntry.Device.NONE : device,
-                extended.getOrDefault(CAPABILITIES, ""));
+                extended.getOrDefault(CAPABILITIES_KEY, ""));
     }
 
     private static long parseDecimal(String text) throws IOException {
@@ -264,7 +264,7 @@ public final class TarReader {
     private static Instant parseModificationTime(Map<String, String> extended, long seconds) {
         String exact = extended.getOrDefault("mtime", "");
         if (exact.isEmpty() || !exact.matches("-?[0-9]{1,12}(\\.[0-9]{1,12})?")) {
-            return Instant.ofEpochSecond(seconds > LATEST_SECONDS ? 0 : seconds);
+            return Instant.ofEpochSecond(seconds > MTIME_SECONDS_MAX ? 0 : seconds);
         }
         BigDecimal nanos = new BigDecimal(exact).movePointRight(9);
         return Instant.ofEpochSecond(0, nanos.longValue());

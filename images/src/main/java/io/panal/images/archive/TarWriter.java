@@ -14,7 +14,7 @@ import java.util.Map;
 /// Times are rounded to seconds, so that the same files give the same bytes. There is no need to close it: readers
 /// notice that an archive was not [finished][#finish].
 public final class TarWriter {
-    static final int PIECE = 1 << 18;
+    static final int COPY_BUFFER_BYTES = 1 << 18;
 
     private final OutputStream out;
 
@@ -45,7 +45,7 @@ public final class TarWriter {
         addPaxRecordIfNeeded(extended, "uid", entry.owner().user(), 7);
         addPaxRecordIfNeeded(extended, "gid", entry.owner().group(), 7);
         if (!entry.capabilities().isEmpty()) {
-            extended.put(TarReader.CAPABILITIES, entry.capabilities());
+            extended.put(TarReader.CAPABILITIES_KEY, entry.capabilities());
         }
         if (!extended.isEmpty()) {
             byte[] records = encodePaxRecords(extended);
@@ -61,10 +61,10 @@ public final class TarWriter {
         return directory && !entry.name().endsWith("/") ? entry.name() + "/" : entry.name();
     }
 
-    private static void addPaxRecordIfNeeded(Map<String, String> extended, String key, String value, int most) {
+    private static void addPaxRecordIfNeeded(Map<String, String> extended, String key, String value, int fieldBytes) {
         byte[] bytes = FileNames.bytes(value);
-        boolean isPlain = value.chars().allMatch(each -> each < 0x80);
-        if (bytes.length > most || !isPlain) {
+        boolean isAscii = value.chars().allMatch(character -> character < 0x80);
+        if (bytes.length > fieldBytes || !isAscii) {
             extended.put(key, value);
         }
     }
@@ -90,7 +90,7 @@ public final class TarWriter {
     }
 
     private static byte[] encodeHeaderBlock(String name, char flag, TarEntry entry, long size) {
-        byte[] block = new byte[TarReader.BLOCK];
+        byte[] block = new byte[TarReader.BLOCK_BYTES];
         putStringField(block, 0, 100, name);
         putNumberField(block, 100, 8, entry.mode());
         putNumberField(block, 108, 8, entry.owner().user());
@@ -103,11 +103,11 @@ public final class TarWriter {
         putStringField(block, 263, 2, "00");
         putNumberField(block, 329, 8, entry.device().major());
         putNumberField(block, 337, 8, entry.device().minor());
-        long sum = 8 * ' ';
-        for (byte each : block) {
-            sum += each & 0xff;
+        long checksum = 8 * ' ';
+        for (byte headerByte : block) {
+            checksum += headerByte & 0xff;
         }
-        putNumberField(block, 148, 7, sum);
+        putNumberField(block, 148, 7, checksum);
         block[155] = ' ';
         return block;
     }
@@ -125,7 +125,7 @@ public final class TarWriter {
     }
 
     private void copy(InputStream content, TarEntry entry) throws IOException {
-        byte[] piece = new byte[(int) Math.min(PIECE, entry.sizeBytes())];
+        byte[] piece = new byte[(int) Math.min(COPY_BUFFER_BYTES, entry.sizeBytes())];
         long left = entry.sizeBytes();
         while (left > 0) {
             int count = content.read(piece, 0, (int) Math.min(piece.length, left));
@@ -138,12 +138,12 @@ public final class TarWriter {
     }
 
     private void padToBlock(long size) throws IOException {
-        out.write(new byte[(int) ((TarReader.BLOCK - size % TarReader.BLOCK) % TarReader.BLOCK)]);
+        out.write(new byte[(int) ((TarReader.BLOCK_BYTES - size % TarReader.BLOCK_BYTES) % TarReader.BLOCK_BYTES)]);
     }
 
     /// Ends the archive; the underlying stream stays open.
     public void finish() throws IOException {
-        out.write(new byte[2 * TarReader.BLOCK]);
+        out.write(new byte[2 * TarReader.BLOCK_BYTES]);
         out.flush();
     }
 }

@@ -16,23 +16,23 @@ import java.util.function.LongConsumer;
 /// The upload of one blob to a registry: opens it, sends the content as one stream, continues after a broken
 /// connection, and commits it.
 final class BlobUpload {
-    private static final int ATTEMPTS = 5;
-    private static final String BINARY = "application/octet-stream";
+    private static final int ATTEMPTS_MAX = 5;
+    private static final String BINARY_MEDIA_TYPE = "application/octet-stream";
 
     private final RegistrySession session;
     private final Descriptor blob;
     private final BlobSource source;
-    private final LongConsumer sent;
+    private final LongConsumer progressListener;
     private String location;
 
     /// @param location the address from the registry's answer when it opened the upload
-    /// @param sent gets the number of bytes sent so far
-    BlobUpload(RegistrySession session, String location, Descriptor blob, BlobSource source, LongConsumer sent) {
+    /// @param progressListener gets the number of bytes sent so far
+    BlobUpload(RegistrySession session, String location, Descriptor blob, BlobSource source, LongConsumer progressListener) {
         this.session = session;
         this.location = location;
         this.blob = blob;
         this.source = source;
-        this.sent = sent;
+        this.progressListener = progressListener;
     }
 
     void run() throws IOException {
@@ -45,8 +45,8 @@ final class BlobUpload {
                 commit();
                 return;
             } catch (RegistryException failure) {
-                boolean mayPass = failure.kind() == RegistryException.Kind.UNREACHABLE || failure.isUploadOffsetMismatch();
-                if (!mayPass || attempt == ATTEMPTS) {
+                boolean isTransient = failure.kind() == RegistryException.Kind.UNREACHABLE || failure.isUploadOffsetMismatch();
+                if (!isTransient || attempt == ATTEMPTS_MAX) {
                     throw failure;
                 }
                 offset = findResumeOffset(failure);
@@ -55,43 +55,43 @@ final class BlobUpload {
     }
 
     private void sendContentFrom(long offset) throws IOException {
-        Map<String, String> headers = Map.of("Content-Type", BINARY, "Content-Range", offset + "-" + (blob.size() - 1));
-        AtomicLong beat = new AtomicLong();
+        Map<String, String> headers = Map.of("Content-Type", BINARY_MEDIA_TYPE, "Content-Range", offset + "-" + (blob.size() - 1));
+        AtomicLong lastProgressNanos = new AtomicLong();
         Call call = new Call("PATCH", location, headers);
-        HttpResponse<InputStream> response = session.upload(call, () -> body(offset, beat), beat);
+        HttpResponse<InputStream> response = session.upload(call, () -> body(offset, lastProgressNanos), lastProgressNanos);
         updateLocation(RegistrySession.expect(response, 202, 201, 204));
     }
 
-    private BodyPublisher body(long offset, AtomicLong beat) {
+    private BodyPublisher body(long offset, AtomicLong lastProgressNanos) {
         return BodyPublishers.fromPublisher(
-                BodyPublishers.ofInputStream(() -> openWithProgress(offset, beat)), blob.size() - offset);
+                BodyPublishers.ofInputStream(() -> openWithProgress(offset, lastProgressNanos)), blob.size() - offset);
     }
 
-    private InputStream openWithProgress(long offset, AtomicLong beat) {
+    private InputStream openWithProgress(long offset, AtomicLong lastProgressNanos) {
         try {
-            return new ProgressInput(source.open(offset), offset, beat);
+            return new ProgressInput(source.open(offset), offset, lastProgressNanos);
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
     }
 
     private final class ProgressInput extends FilterInputStream {
-        private final AtomicLong beat;
-        private long done;
+        private final AtomicLong lastProgressNanos;
+        private long sentBytes;
 
-        ProgressInput(InputStream from, long offset, AtomicLong beat) {
+        ProgressInput(InputStream from, long offset, AtomicLong lastProgressNanos) {
             super(from);
-            this.beat = beat;
-            this.done = offset;
+            this.lastProgressNanos = lastProgressNanos;
+            this.sentBytes = offset;
         }
 
         @Override
         public int read(byte[] into, int offset, int length) throws IOException {
             int count = super.read(into, offset, length);
             if (count > 0) {
-                done += count;
-                beat.set(System.nanoTime());
-                sent.accept(done);
+                sentBytes += count;
+                lastProgressNanos.set(System.nanoTime());
+                progressListener.accept(sentBytes);
             }
             return count;
         }
@@ -124,7 +124,7 @@ final class BlobUpload {
 
     private void commit() throws IOException {
         String joint = location.contains("?") ? "&" : "?";
-        Call call = new Call("PUT", location + joint + "digest=" + blob.digest(), Map.of("Content-Type", BINARY));
+        Call call = new Call("PUT", location + joint + "digest=" + blob.digest(), Map.of("Content-Type", BINARY_MEDIA_TYPE));
         RegistrySession.expect(session.send(call), 201, 204).body().close();
     }
 

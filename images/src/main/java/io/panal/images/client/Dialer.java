@@ -26,14 +26,14 @@ import javax.net.ssl.SSLSocket;
 /// `insecure-registries`. A name that resolves to a private address does not count as insecure, because an attacker
 /// who controls DNS could do this with any name.
 final class Dialer {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     /// A server without TLS may wait for a request instead of refusing the TLS handshake.
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(3);
 
     private final WebClient web;
     private final Probe probe;
     private volatile InsecureRegistries insecure;
-    private final Map<String, CachedEndpoint> known = new ConcurrentHashMap<>();
+    private final Map<String, CachedEndpoint> endpointCache = new ConcurrentHashMap<>();
 
     /// Asks a registry for `/v2/`.
     interface Probe {
@@ -54,12 +54,12 @@ final class Dialer {
     RegistryEndpoint endpoint(String host) throws IOException, InterruptedException {
         URI https = url(host);
         boolean hasCertificates = hasCertificates(https);
-        CachedEndpoint before = known.get(host);
+        CachedEndpoint before = endpointCache.get(host);
         if (before != null && before.hadCertificates() == hasCertificates) {
             return before.endpoint();
         }
         RegistryEndpoint found = dial(host, https, hasCertificates);
-        known.put(host, new CachedEndpoint(found, hasCertificates));
+        endpointCache.put(host, new CachedEndpoint(found, hasCertificates));
         return found;
     }
 
@@ -74,7 +74,7 @@ final class Dialer {
     /// Replaces the insecure registries; each host is checked again.
     void setInsecureRegistries(InsecureRegistries others) {
         insecure = others;
-        known.clear();
+        endpointCache.clear();
     }
 
     /// Whether an administrator has listed this very registry as insecure; a range does not count.
@@ -84,7 +84,7 @@ final class Dialer {
 
     /// Forgets how to reach a host, because this no longer works.
     void forget(String host) {
-        known.remove(host);
+        endpointCache.remove(host);
     }
 
     private RegistryEndpoint dial(String host, URI https, boolean hasCertificates)
@@ -179,7 +179,7 @@ final class Dialer {
         for (InetAddress address : addresses) {
             InetSocketAddress peer = new InetSocketAddress(address, port);
             try (Socket socket = new Socket()) {
-                socket.connect(peer, (int) TIMEOUT.toMillis());
+                socket.connect(peer, (int) CONNECT_TIMEOUT.toMillis());
                 return peer;
             } catch (IOException failure) {
                 reason = "dial tcp %s: %s".formatted(formatAddress(peer), describeConnectFailure(failure));
@@ -190,7 +190,7 @@ final class Dialer {
 
     private static boolean speaksTls(InetSocketAddress peer) {
         try (Socket plain = new Socket()) {
-            plain.connect(peer, (int) TIMEOUT.toMillis());
+            plain.connect(peer, (int) CONNECT_TIMEOUT.toMillis());
             plain.setSoTimeout((int) HANDSHAKE_TIMEOUT.toMillis());
             try (SSLSocket secure = (SSLSocket) TlsContexts.of(Optional.empty(), TlsContexts.trustingAnyone())
                     .getSocketFactory()
@@ -209,16 +209,16 @@ final class Dialer {
             return "i/o timeout";
         }
         // Java's HTTP client reports a refused connection without a message.
-        String said = Objects.requireNonNullElse(
+        String message = Objects.requireNonNullElse(
                         failure.getMessage(),
                         failure instanceof ConnectException ? "connection refused" : "connection closed")
                 .toLowerCase(Locale.ROOT);
         for (String known : List.of("connection refused", "no route to host", "network is unreachable")) {
-            if (said.contains(known)) {
+            if (message.contains(known)) {
                 return "connect: " + known;
             }
         }
-        return said.contains("timed out") ? "connect: connection timed out" : "connect: " + said;
+        return message.contains("timed out") ? "connect: connection timed out" : "connect: " + message;
     }
 
     private static String formatAddress(InetSocketAddress peer) {

@@ -12,11 +12,11 @@ import java.util.regex.Pattern;
 ///
 /// @param scheme lower case, such as `bearer`
 record LoginChallenge(String scheme, Map<String, String> parameters) {
-    private static final Pattern PIECE = Pattern.compile("(?<scheme>[A-Za-z0-9!#$%&'*+.^_`|~-]+)\\s+(?=[A-Za-z])|"
+    private static final Pattern SCHEME_OR_PARAMETER = Pattern.compile("(?<scheme>[A-Za-z0-9!#$%&'*+.^_`|~-]+)\\s+(?=[A-Za-z])|"
             + "(?<key>[A-Za-z0-9_-]+)\\s*=\\s*(?:\"(?<quoted>(?:[^\"\\\\]|\\\\.)*+)\"|(?<plain>[^\\s,]+))");
 
     /// The time to match grows with the square of the length.
-    private static final int LONGEST = 8 << 10;
+    private static final int HEADER_CHARACTERS_MAX = 8 << 10;
 
     LoginChallenge {
         parameters = Map.copyOf(parameters);
@@ -26,13 +26,13 @@ record LoginChallenge(String scheme, Map<String, String> parameters) {
     static List<LoginChallenge> parse(List<String> headers) {
         List<LoginChallenge> challenges = new ArrayList<>();
         for (String header : headers) {
-            parse(header.substring(0, Math.min(header.length(), LONGEST)), challenges);
+            parse(header.substring(0, Math.min(header.length(), HEADER_CHARACTERS_MAX)), challenges);
         }
         return challenges;
     }
 
     private static void parse(String header, List<LoginChallenge> into) {
-        Matcher matcher = PIECE.matcher(header);
+        Matcher matcher = SCHEME_OR_PARAMETER.matcher(header);
         String scheme = header.trim().toLowerCase(Locale.ROOT);
         Map<String, String> parameters = new LinkedHashMap<>();
         boolean isOpen = false;

@@ -33,15 +33,15 @@ final class NameLookup {
     static List<InetAddress> addresses(String host) throws RegistryException, InterruptedException {
         // The system's resolver blocks in native code, so it needs a platform thread; it would block a carrier of
         // virtual threads.
-        FutureTask<InetAddress[]> question = new FutureTask<>(() -> InetAddress.getAllByName(host));
-        Thread.ofPlatform().daemon().name("lookup " + host).start(question);
+        FutureTask<InetAddress[]> lookup = new FutureTask<>(() -> InetAddress.getAllByName(host));
+        Thread.ofPlatform().daemon().name("lookup " + host).start(lookup);
         try {
-            return List.of(question.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+            return List.of(lookup.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (TimeoutException late) {
             throw lookupFailure(host, "i/o timeout");
         } catch (ExecutionException failure) {
-            String said = String.valueOf(failure.getCause());
-            boolean isFinal = failure.getCause() instanceof UnknownHostException && !said.contains("Temporary failure");
+            String causeText = String.valueOf(failure.getCause());
+            boolean isFinal = failure.getCause() instanceof UnknownHostException && !causeText.contains("Temporary failure");
             throw lookupFailure(host, isFinal ? "no such host" : diagnoseNameServer());
         }
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
 /// It is thread-safe. Each call blocks and can be interrupted.
 public final class RegistryClient implements AutoCloseable {
     private final RegistryTransport transport;
-    private final String agent;
+    private final String userAgent;
     private volatile List<String> mirrors;
     private volatile OwnRegistry swarmRegistry = (_, _) -> Optional.empty();
 
@@ -33,15 +33,15 @@ public final class RegistryClient implements AutoCloseable {
     /// @param mirrors the mirrors of the default registry, such as `http://10.0.0.1:5000`; a mirror with http
     ///     needs no certificate
     public RegistryClient(String agent, List<String> insecure, List<String> mirrors, OutboundSettings outside) {
-        this.agent = agent;
+        this.userAgent = agent;
         this.mirrors = hosts(mirrors);
         this.transport = new RegistryTransport(collectInsecureRegistries(insecure, mirrors), outside);
     }
 
     /// Replaces insecure registries and mirrors. Running downloads continue.
-    public void reconfigure(List<String> insecure, List<String> others) {
-        transport.setInsecureRegistries(collectInsecureRegistries(insecure, others));
-        mirrors = hosts(others);
+    public void reconfigure(List<String> insecure, List<String> mirrorUrls) {
+        transport.setInsecureRegistries(collectInsecureRegistries(insecure, mirrorUrls));
+        mirrors = hosts(mirrorUrls);
     }
 
     /// Introduces this program's own registry.
@@ -50,12 +50,12 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /// The credentials for a push: a permit if it goes to this program's own registry, otherwise the user's.
-    public RegistryCredentials credentials(String host, OwnRegistry.Push push, RegistryCredentials users)
+    public RegistryCredentials credentials(String host, OwnRegistry.Push push, RegistryCredentials userCredentials)
             throws IOException {
         return swarmRegistry
                 .permit(host, push)
                 .<RegistryCredentials>map(RegistryCredentials.RegistryToken::new)
-                .orElse(users);
+                .orElse(userCredentials);
     }
 
     private static List<String> hosts(List<String> mirrors) {
@@ -116,10 +116,10 @@ public final class RegistryClient implements AutoCloseable {
                     .body()
                     .close();
         } catch (RegistryException failure) {
-            String told = RegistryTransport.describeRequest(HttpRequest.newBuilder(endpoint.resolve("/v2/"))
+            String requestDescription = RegistryTransport.describeRequest(HttpRequest.newBuilder(endpoint.resolve("/v2/"))
                     .method("GET", BodyPublishers.noBody())
                     .build());
-            throw failure.withRequestPrefix(told);
+            throw failure.withRequestPrefix(requestDescription);
         }
     }
 
@@ -138,7 +138,7 @@ public final class RegistryClient implements AutoCloseable {
             login = confined.login();
             endpoint = new RegistryEndpoint(endpoint.base(), endpoint.isChecked(), true);
         }
-        return new RegistrySession(transport, endpoint, new ScopeLogin(transport, endpoint, login, scopes), agent);
+        return new RegistrySession(transport, endpoint, new ScopeLogin(transport, endpoint, login, scopes), userAgent);
     }
 
     /// Ends all requests.

@@ -92,7 +92,7 @@ public final class RegistryException extends IOException {
 
     /// The same failure with the prefix of `docker pull`.
     public RegistryException withPullPrefix(Reference reference) {
-        String before = switch (code) {
+        String prefix = switch (code) {
             case "MANIFEST_UNKNOWN" -> "manifest for %s not found: ".formatted(reference.familiar());
             case "NAME_UNKNOWN" -> "repository %s not found: ".formatted(reference.familiarName());
             case "DENIED" ->
@@ -100,17 +100,17 @@ public final class RegistryException extends IOException {
                         .formatted(reference.familiarName());
             default -> "";
         };
-        RegistryException told = new RegistryException(kind, code, before + getMessage());
-        told.initCause(this);
-        return told;
+        RegistryException copy = new RegistryException(kind, code, prefix + getMessage());
+        copy.initCause(this);
+        return copy;
     }
 
     /// The same failure, followed by what the user can do.
     public RegistryException withAdvice(String advice) {
-        RegistryException told = new RegistryException(kind, code, getMessage() + "; " + advice);
-        told.request = request;
-        told.initCause(this);
-        return told;
+        RegistryException copy = new RegistryException(kind, code, getMessage() + "; " + advice);
+        copy.request = request;
+        copy.initCause(this);
+        return copy;
     }
 
     /// The same failure with its request as prefix, unless it already has one.
@@ -118,10 +118,10 @@ public final class RegistryException extends IOException {
         if (this.request.equals(request)) {
             return this;
         }
-        RegistryException told = new RegistryException(kind, code, request + ": " + getMessage());
-        told.request = request;
-        told.initCause(this);
-        return told;
+        RegistryException copy = new RegistryException(kind, code, request + ": " + getMessage());
+        copy.request = request;
+        copy.initCause(this);
+        return copy;
     }
 
     /// Reads a registry's error answer.
@@ -131,10 +131,10 @@ public final class RegistryException extends IOException {
         if (status == 401 && isOutOfScope) {
             return new RegistryException(Kind.DENIED, "DENIED", "denied: requested access to the resource is denied");
         }
-        Optional<RegistryException> told = errors(body).stream()
+        Optional<RegistryException> reportedError = errors(body).stream()
                 .findFirst()
                 .map(error -> of(status, error.path("code").asString("UNKNOWN"), errorMessage(error)));
-        return told.orElseGet(() -> switch (status) {
+        return reportedError.orElseGet(() -> switch (status) {
             case 401 -> of(status, "UNAUTHORIZED", "authentication required");
             case 403 -> of(status, "DENIED", "requested access to the resource is denied");
             case 404 -> of(status, "NOT_FOUND", "the registry responded with 404 Not Found");

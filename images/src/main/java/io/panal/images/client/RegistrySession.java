@@ -14,18 +14,18 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Requests to one registry with one login.
 final class RegistrySession {
-    private static final int LARGEST_ERROR = 64 << 10;
+    private static final int ERROR_BODY_BYTES_MAX = 64 << 10;
 
     private final RegistryTransport transport;
     private final RegistryEndpoint endpoint;
     private final ScopeLogin login;
-    private final String agent;
+    private final String userAgent;
 
     RegistrySession(RegistryTransport transport, RegistryEndpoint endpoint, ScopeLogin login, String agent) {
         this.transport = transport;
         this.endpoint = endpoint;
         this.login = login;
-        this.agent = agent;
+        this.userAgent = agent;
     }
 
     /// A request to the registry.
@@ -55,11 +55,11 @@ final class RegistrySession {
         return sendAuthenticated(call, request -> transport.send(request.method(call.method(), publisher), endpoint));
     }
 
-    /// Sends a large body; `beat` says when it was last read.
-    HttpResponse<InputStream> upload(Call call, Body body, AtomicLong beat) throws IOException {
+    /// Sends a large body; `lastProgressNanos` says when it was last read.
+    HttpResponse<InputStream> upload(Call call, Body body, AtomicLong lastProgressNanos) throws IOException {
         return sendAuthenticated(call, request -> {
-            beat.set(System.nanoTime());
-            return transport.upload(request.method(call.method(), body.open()).build(), endpoint, beat);
+            lastProgressNanos.set(System.nanoTime());
+            return transport.upload(request.method(call.method(), body.open()).build(), endpoint, lastProgressNanos);
         });
     }
 
@@ -67,36 +67,36 @@ final class RegistrySession {
         HttpResponse<InputStream> send(HttpRequest.Builder request) throws IOException;
     }
 
-    private HttpResponse<InputStream> sendAuthenticated(Call call, RequestSender exchange) throws IOException {
-        Optional<String> shown = login.header();
-        HttpResponse<InputStream> response = exchange.send(request(call, shown));
+    private HttpResponse<InputStream> sendAuthenticated(Call call, RequestSender sender) throws IOException {
+        Optional<String> sentAuthorization = login.header();
+        HttpResponse<InputStream> response = sender.send(request(call, sentAuthorization));
         // A challenge names the server that gets the password, so the target of a redirect may not send one.
  if (response.statusCode() != 401 || !isRegistryOrigin(response.uri())) {
             return response;
         }
         List<LoginChallenge> challenges =
                 LoginChallenge.parse(response.headers().allValues("WWW-Authenticate"));
-        if (!authenticateForRetry(call, challenges, shown)) {
+        if (!authenticateForRetry(call, challenges, sentAuthorization)) {
             return response;
         }
         response.body().close();
-        return exchange.send(request(call, login.header()));
+        return sender.send(request(call, login.header()));
     }
 
-    private boolean authenticateForRetry(Call call, List<LoginChallenge> challenges, Optional<String> shown) throws IOException {
+    private boolean authenticateForRetry(Call call, List<LoginChallenge> challenges, Optional<String> sentAuthorization) throws IOException {
         try {
-            return login.onUnauthorized(challenges, shown);
+            return login.onUnauthorized(challenges, sentAuthorization);
         } catch (RegistryException failure) {
-            String told = RegistryTransport.describeRequest(request(call, Optional.empty())
+            String requestDescription = RegistryTransport.describeRequest(request(call, Optional.empty())
                     .method(call.method(), BodyPublishers.noBody())
                     .build());
-            throw failure.withRequestPrefix(told);
+            throw failure.withRequestPrefix(requestDescription);
         }
     }
 
     private HttpRequest.Builder request(Call call, Optional<String> authorization) {
         URI url = endpoint.resolve(call.pathAndQuery());
-        HttpRequest.Builder request = HttpRequest.newBuilder(url).header("User-Agent", agent);
+        HttpRequest.Builder request = HttpRequest.newBuilder(url).header("User-Agent", userAgent);
         call.headers().forEach(request::header);
         // An upload's address may be on another host, which must not get the login.
         if (isRegistryOrigin(url)) {
@@ -116,7 +116,7 @@ authorization.ifPresent(value -> request.header("Authorization", value));
         boolean isOutOfScope = LoginChallenge.parse(response.headers().allValues("WWW-Authenticate")).stream()
                 .anyMatch(LoginChallenge::isOutOfScope);
         try (InputStream body = response.body()) {
-            return RegistryException.of(response.statusCode(), body.readNBytes(LARGEST_ERROR), isOutOfScope);
+            return RegistryException.of(response.statusCode(), body.readNBytes(ERROR_BODY_BYTES_MAX), isOutOfScope);
         }
     }
 

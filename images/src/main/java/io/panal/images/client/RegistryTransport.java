@@ -21,10 +21,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Sends requests with the JDK's client, and adds redirects, timeouts and docker's error messages.
 final class RegistryTransport implements AutoCloseable {
     /// After this time without data, a server counts as gone.
-    static final Duration SILENCE_LIMIT = Duration.ofSeconds(30);
+    static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-    private static final int MOST_REDIRECTS = 10;
+    private static final int REDIRECTS_MAX = 10;
 
     private final WebClient web;
     private final Dialer dialer;
@@ -50,37 +50,37 @@ final class RegistryTransport implements AutoCloseable {
     ///
     /// @param registry the registry on whose behalf it is sent; the request may go to another host
     HttpResponse<InputStream> send(HttpRequest.Builder request, RegistryEndpoint registry) throws IOException {
-        HttpRequest first = request.timeout(SILENCE_LIMIT).build();
-        HttpRequest now = first;
-        for (int hop = 0; hop <= MOST_REDIRECTS; hop++) {
-            HttpResponse<InputStream> response = sendOnce(now, registry, new AtomicLong(Long.MAX_VALUE));
-            String elsewhere = WebClient.redirect(response).orElse(null);
-            if (elsewhere == null) {
+        HttpRequest first = request.timeout(IDLE_TIMEOUT).build();
+        HttpRequest currentRequest = first;
+        for (int hop = 0; hop <= REDIRECTS_MAX; hop++) {
+            HttpResponse<InputStream> response = sendOnce(currentRequest, registry, new AtomicLong(Long.MAX_VALUE));
+            String location = WebClient.redirect(response).orElse(null);
+            if (location == null) {
                 return response;
             }
             response.body().close();
-            now = buildRedirectRequest(first, WebAddresses.resolve(now.uri(), elsewhere));
+            currentRequest = buildRedirectRequest(first, WebAddresses.resolve(currentRequest.uri(), location));
         }
-        throw RegistryException.invalid("stopped after %d redirects".formatted(MOST_REDIRECTS))
+        throw RegistryException.invalid("stopped after %d redirects".formatted(REDIRECTS_MAX))
                 .withRequestPrefix(describeRequest(first));
     }
 
-    /// Sends a request with a large body; `beat` contains the time in nanoseconds at which its source was last
-    /// read.
-    HttpResponse<InputStream> upload(HttpRequest request, RegistryEndpoint registry, AtomicLong beat)
+    /// Sends a request with a large body; `lastProgressNanos` contains the time in nanoseconds at which its source
+    /// was last read.
+    HttpResponse<InputStream> upload(HttpRequest request, RegistryEndpoint registry, AtomicLong lastProgressNanos)
             throws IOException {
-        return sendOnce(request, registry, beat);
+        return sendOnce(request, registry, lastProgressNanos);
     }
 
-    private HttpResponse<InputStream> sendOnce(HttpRequest request, RegistryEndpoint registry, AtomicLong beat)
+    private HttpResponse<InputStream> sendOnce(HttpRequest request, RegistryEndpoint registry, AtomicLong lastProgressNanos)
             throws IOException {
         requireAllowed(request.uri(), registry);
         try {
             return web.send(
                     request,
                     new WebClient.Trust(Optional.of(registry.base()), registry.isChecked()),
-                    _ -> new TimedBody(SILENCE_LIMIT),
-                    () -> beat.get() != Long.MAX_VALUE && System.nanoTime() - beat.get() > SILENCE_LIMIT.toNanos());
+                    _ -> new TimedBody(IDLE_TIMEOUT),
+                    () -> lastProgressNanos.get() != Long.MAX_VALUE && System.nanoTime() - lastProgressNanos.get() > IDLE_TIMEOUT.toNanos());
         } catch (IOException failure) {
             throw translateFailure(request, failure);
         } catch (InterruptedException stopped) {
@@ -125,7 +125,7 @@ final class RegistryTransport implements AutoCloseable {
 
     private int probeStatus(RegistryEndpoint registry) throws IOException {
         HttpRequest request = HttpRequest.newBuilder(registry.resolve("/v2/"))
-                .timeout(SILENCE_LIMIT)
+                .timeout(IDLE_TIMEOUT)
                 .build();
         HttpResponse<InputStream> response = sendOnce(request, registry, new AtomicLong(Long.MAX_VALUE));
         response.body().close();

@@ -21,16 +21,16 @@ import java.util.function.LongConsumer;
 ///
 /// Every method throws [RegistryException] if the registry refuses or cannot be reached.
 public final class Repository {
-    private static final int PUSHES = 3;
-    private static final Duration PAUSE = Duration.ofSeconds(1);
-    private static final Map<String, String> ANY_MANIFEST = Map.of("Accept", String.join(", ", MediaType.MANIFESTS));
+    private static final int PUSH_ATTEMPTS_MAX = 3;
+    private static final Duration RETRY_BACKOFF_STEP = Duration.ofSeconds(1);
+    private static final Map<String, String> ACCEPT_ANY_MANIFEST = Map.of("Accept", String.join(", ", MediaType.MANIFESTS));
 
     private final RegistrySession session;
     private final Reference name;
     private final Map<String, String> manifestHeaders;
 
     Repository(RegistrySession session, Reference name) {
-        this(session, name, ANY_MANIFEST);
+        this(session, name, ACCEPT_ANY_MANIFEST);
     }
 
     private Repository(RegistrySession session, Reference name, Map<String, String> manifestHeaders) {
@@ -42,7 +42,7 @@ public final class Repository {
     /// Asks a mirror to answer within seconds if it is still fetching an image, so that a pull can say why it
     /// waits.
     Repository asMirror() {
-        var headers = new HashMap<>(ANY_MANIFEST);
+        var headers = new HashMap<>(ACCEPT_ANY_MANIFEST);
         headers.put("Prefer", "wait=3");
         return new Repository(session, name, headers);
     }
@@ -56,7 +56,7 @@ public final class Repository {
     ///
     /// @return empty if it does not exist, or the registry does not say
     public Optional<Descriptor> resolve(String selector) throws IOException {
-        HttpResponse<InputStream> response = session.send(new Call("HEAD", manifestPath(selector), ANY_MANIFEST));
+        HttpResponse<InputStream> response = session.send(new Call("HEAD", manifestPath(selector), ACCEPT_ANY_MANIFEST));
         response.body().close();
         if (response.statusCode() != 200) {
             return Optional.empty();
@@ -90,8 +90,8 @@ public final class Repository {
         try {
             return Manifest.parse(
                     bytes, response.headers().firstValue("Content-Type").orElse(""));
-        } catch (RegistryException told) {
-            throw told;
+        } catch (RegistryException registryFailure) {
+            throw registryFailure;
         } catch (IOException unreadable) {
             throw RegistryException.invalid(String.valueOf(unreadable.getMessage()));
         }
@@ -130,8 +130,8 @@ public final class Repository {
 
     /// Uploads a blob as one stream, and continues after a broken connection.
     ///
-    /// @param sent gets the number of bytes sent so far
-    public void push(Descriptor blob, BlobSource source, LongConsumer sent) throws IOException {
+    /// @param progressListener gets the number of bytes sent so far
+    public void push(Descriptor blob, BlobSource source, LongConsumer progressListener) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
                 if (attempt > 1 && hasBlob(blob.digest())) {
@@ -140,16 +140,16 @@ public final class Repository {
                 }
                 HttpResponse<InputStream> opened =
                         RegistrySession.expect(session.send(new Call("POST", uploadsPath())), 202);
-                new BlobUpload(session, uploadLocation(opened), blob, source, sent).run();
+                new BlobUpload(session, uploadLocation(opened), blob, source, progressListener).run();
                 return;
             } catch (RegistryException failure) {
                 // Some registries forget an upload after a broken connection, and all forget it when they restart.
                 boolean isFinal = failure.kind() == RegistryException.Kind.DENIED
                         || (failure.kind() == RegistryException.Kind.REFUSED && !failure.isUploadOffsetMismatch());
-                if (isFinal || attempt == PUSHES) {
+                if (isFinal || attempt == PUSH_ATTEMPTS_MAX) {
                     throw failure;
                 }
-                RetryDelays.sleep(PAUSE.multipliedBy(attempt));
+                RetryDelays.sleep(RETRY_BACKOFF_STEP.multipliedBy(attempt));
             }
         }
     }
@@ -157,7 +157,7 @@ public final class Repository {
     /// Mounts a blob from another repository of the same registry, or uploads it.
     ///
     /// @return whether the mount succeeded
-    public boolean mountOrPush(Descriptor blob, Reference from, BlobSource source, LongConsumer sent)
+    public boolean mountOrPush(Descriptor blob, Reference from, BlobSource source, LongConsumer progressListener)
             throws IOException {
         String query = "?mount=" + blob.digest() + "&from=" + from.path();
         HttpResponse<InputStream> opened =
@@ -166,7 +166,7 @@ public final class Repository {
             opened.body().close();
             return true;
         }
-        new BlobUpload(session, uploadLocation(opened), blob, source, sent).run();
+        new BlobUpload(session, uploadLocation(opened), blob, source, progressListener).run();
         return false;
     }
 

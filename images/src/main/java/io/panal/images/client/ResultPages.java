@@ -15,9 +15,9 @@ import tools.jackson.databind.JsonNode;
 
 /// Lists in several pages, each with the address of the next in `Link: <...>; rel="next"`.
 final class ResultPages {
-    private static final Pattern NEXT = Pattern.compile("<([^>]+)>;\\s*rel=\"?next\"?");
-    private static final int LARGEST_PAGE = 4 << 20;
-    private static final int MOST_PAGES = 1000;
+    private static final Pattern NEXT_PAGE_LINK = Pattern.compile("<([^>]+)>;\\s*rel=\"?next\"?");
+    private static final int PAGE_BYTES_MAX = 4 << 20;
+    private static final int PAGES_MAX = 1000;
 
     private ResultPages() {}
 
@@ -32,10 +32,10 @@ final class ResultPages {
             throws IOException {
         List<String> names = new ArrayList<>();
         String next = pathAndQuery;
-        for (int page = 0; page < MOST_PAGES; page++) {
+        for (int page = 0; page < PAGES_MAX; page++) {
             HttpResponse<InputStream> response = RegistrySession.expect(session.send(new Call("GET", next)), 200);
             try (InputStream body = response.body()) {
-                for (JsonNode name : LimitedJson.read("a page", body.readNBytes(LARGEST_PAGE + 1), LARGEST_PAGE)
+                for (JsonNode name : LimitedJson.read("a page", body.readNBytes(PAGE_BYTES_MAX + 1), PAGE_BYTES_MAX)
                         .path(field)) {
                     budget.spend(name.asString(""));
                     names.add(name.asString(""));
@@ -43,7 +43,7 @@ final class ResultPages {
             } catch (JacksonException notJson) {
                 throw RegistryException.invalid("cannot read the registry's list: " + notJson.getOriginalMessage());
             }
-            Matcher link = NEXT.matcher(response.headers().firstValue("Link").orElse(""));
+            Matcher link = NEXT_PAGE_LINK.matcher(response.headers().firstValue("Link").orElse(""));
             if (!link.find()) {
                 return names;
             }

@@ -19,8 +19,8 @@ import tools.jackson.databind.JsonNode;
 /// Our authentication at one registry for one scope: none until the registry asks for it, then a password or a
 /// token.
 final class ScopeLogin {
-    private static final int LARGEST_TOKEN = 1 << 20;
-    private static final String CLIENT = "panal";
+    private static final int TOKEN_RESPONSE_BYTES_MAX = 1 << 20;
+    private static final String OAUTH_CLIENT_ID = "panal";
 
     private final RegistryTransport transport;
     private final RegistryEndpoint endpoint;
@@ -50,18 +50,18 @@ final class ScopeLogin {
 
     /// Handles a 401 answer.
     ///
-    /// @param refused the `Authorization` header that the registry did not accept
+    /// @param rejectedHeader the `Authorization` header that the registry did not accept
     /// @return whether to repeat the request
     /// @throws RegistryException if we have no credentials, or the token server refuses them
-    boolean onUnauthorized(List<LoginChallenge> challenges, Optional<String> refused) throws IOException {
+    boolean onUnauthorized(List<LoginChallenge> challenges, Optional<String> rejectedHeader) throws IOException {
         synchronized (this) {
-            if (!header.equals(refused)) {
+            if (!header.equals(rejectedHeader)) {
                 return true;
             }
             for (LoginChallenge challenge : challenges) {
-                Optional<String> met = authorizationFor(challenge);
-                if (met.isPresent() && !met.equals(refused)) {
-                    header = met;
+                Optional<String> newHeader = authorizationFor(challenge);
+                if (newHeader.isPresent() && !newHeader.equals(rejectedHeader)) {
+                    header = newHeader;
                     return true;
                 }
             }
@@ -94,7 +94,7 @@ final class ScopeLogin {
         HttpResponse<InputStream> response = transport.send(
                 buildTokenRequest(realm, challenge), new RegistryEndpoint(endpoint.base(), isChecked, endpoint.isConfined()));
         try (InputStream body = response.body()) {
-            byte[] bytes = body.readNBytes(LARGEST_TOKEN);
+            byte[] bytes = body.readNBytes(TOKEN_RESPONSE_BYTES_MAX);
             if (response.statusCode() == 401 || response.statusCode() == 403) {
                 throw new RegistryException(
                         RegistryException.Kind.DENIED, "UNAUTHORIZED", "unauthorized: incorrect username or password");
@@ -124,7 +124,7 @@ final class ScopeLogin {
                             "grant_type", "refresh_token",
                             "refresh_token", token,
                             "service", service,
-                            "client_id", CLIENT))
+                            "client_id", OAUTH_CLIENT_ID))
                     + "&scope=" + urlEncode(String.join(" ", scopes));
             return HttpRequest.newBuilder(realm)
                     .header("Content-Type", "application/x-www-form-urlencoded")
@@ -146,10 +146,10 @@ final class ScopeLogin {
 
     private static String parseToken(byte[] bytes) throws RegistryException {
         try {
-            JsonNode json = LimitedJson.read("the registry's token", bytes, LARGEST_TOKEN);
+            JsonNode json = LimitedJson.read("the registry's token", bytes, TOKEN_RESPONSE_BYTES_MAX);
             String token = json.path("token").asString("");
             String either = token.isEmpty() ? json.path("access_token").asString("") : token;
-            if (either.chars().anyMatch(each -> each < ' ' || each > '~')) {
+            if (either.chars().anyMatch(character -> character < ' ' || character > '~')) {
                 throw RegistryException.invalid("the token server's token has characters that no header may contain");
             }
             if (!either.isEmpty()) {

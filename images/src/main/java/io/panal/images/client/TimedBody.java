@@ -29,7 +29,7 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
 
     private final Duration timeout;
     private final LinkedBlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
-    private final Deque<ByteBuffer> ready = new ArrayDeque<>();
+    private final Deque<ByteBuffer> unreadBuffers = new ArrayDeque<>();
     private volatile Flow.@Nullable Subscription subscription;
     private boolean isFinished;
 
@@ -44,9 +44,9 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
     }
 
     @Override
-    public void onSubscribe(Flow.Subscription given) {
-        subscription = given;
-        given.request(1);
+    public void onSubscribe(Flow.Subscription newSubscription) {
+        subscription = newSubscription;
+        newSubscription.request(1);
     }
 
     @Override
@@ -67,14 +67,14 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
     @Override
     public int read(byte[] into, int offset, int length) throws IOException {
         while (true) {
-            ByteBuffer buffer = ready.peek();
+            ByteBuffer buffer = unreadBuffers.peek();
             if (buffer != null && buffer.hasRemaining()) {
                 int count = Math.min(length, buffer.remaining());
                 buffer.get(into, offset, count);
                 return count;
             }
             if (buffer != null) {
-                ready.remove();
+                unreadBuffers.remove();
             } else if (isFinished) {
                 return -1;
             } else {
@@ -86,7 +86,7 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
     private void awaitData() throws IOException {
         switch (takeSignal()) {
             case Signal.Data(List<ByteBuffer> buffers) -> {
-                ready.addAll(buffers);
+                unreadBuffers.addAll(buffers);
                 Flow.Subscription from = subscription;
                 if (from != null) {
                     from.request(1);

@@ -5,7 +5,7 @@ import java.net.URISyntaxException;
 
 /// Reads the addresses that a registry names: of redirects, uploads, next pages and token servers.
 final class WebAddresses {
-    private static final int LAST_PORT = 65_535;
+    private static final int PORT_MAX = 65_535;
 
     private WebAddresses() {}
 
@@ -16,7 +16,7 @@ final class WebAddresses {
             URI address = base.resolve(new URI(text));
             if (address.getHost() != null
                     && address.getScheme().matches("(?i)https?")
-                    && address.getPort() <= LAST_PORT) {
+                    && address.getPort() <= PORT_MAX) {
                 return address;
             }
         } catch (URISyntaxException _) {

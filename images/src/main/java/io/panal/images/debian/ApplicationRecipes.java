@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /// The recipes of the applications in `examples/apps`.
 final class ApplicationRecipes {
-    private static final String APACHE = formatLinePerWord(
+    private static final String APACHE_CONFIGURATION = formatLinePerWord(
                     "LoadModule %1$s_module /usr/lib/apache2/modules/mod_%1$s.so",
                     "mpm_prefork authz_core dir mime rewrite")
             + """
@@ -45,7 +45,7 @@ final class ApplicationRecipes {
                         "etc/mysql/my.cnf", "[mariadbd]\nskip-name-resolve\n!includedir /etc/mysql/conf.d/\n"),
                 new PackageStep.Remove("usr/{share/perl,share/perl5,lib/*/perl,lib/*/libperl*,bin/aria_*,bin/myisam*}"),
                 new PackageStep.Script("usr/local/bin/docker-entrypoint.sh", "mariadb.sh")));
-        List<String> others = new ArrayList<>(Recipes.BASE);
+        List<String> others = new ArrayList<>(Recipes.BASE_PACKAGES);
         others.addAll(List.of("util-linux", "procps", "diffutils", "mawk"));
         Run run = new Run(
                 List.of("docker-entrypoint.sh"),
@@ -54,7 +54,7 @@ final class ApplicationRecipes {
                 List.of("3306/tcp"),
                 List.of("/var/lib/mysql"),
                 "");
-        return new Recipe("mariadb", "mariadb-server", others, Recipes.INSTALLATION, steps, run);
+        return new Recipe("mariadb", "mariadb-server", others, Recipes.INSTALL_ONLY_PACKAGES, steps, run);
     }
 
     /// With Sentinel, which is `redis-server --sentinel`.
@@ -72,14 +72,14 @@ final class ApplicationRecipes {
                 List.of("6379/tcp"),
                 List.of("/data"),
                 "");
-        return new Recipe("redis", "redis-server", Recipes.BASE, Recipes.INSTALLATION, steps, run);
+        return new Recipe("redis", "redis-server", Recipes.BASE_PACKAGES, Recipes.INSTALL_ONLY_PACKAGES, steps, run);
     }
 
     /// WordPress with Apache and PHP.
     static Recipe wordpress() {
         List<PackageStep> steps = new ArrayList<>(Recipes.BASE_STEPS);
         steps.addAll(List.of(
-                new PackageStep.Text("etc/apache2/apache2.conf", APACHE),
+                new PackageStep.Text("etc/apache2/apache2.conf", APACHE_CONFIGURATION),
                 new PackageStep.Text(
                         "usr/local/etc/php/conf.d/extensions.ini",
                         "zend_extension=opcache\ndisplay_errors=0\nlog_errors=1\n"
@@ -91,7 +91,7 @@ final class ApplicationRecipes {
                 new PackageStep.Script("usr/local/bin/docker-entrypoint.sh", "wordpress.sh"),
                 new PackageStep.Link("usr/local/bin/docker-ensure-installed.sh", "docker-entrypoint.sh"),
                 new PackageStep.Link("usr/local/bin/apache2-foreground", "docker-entrypoint.sh")));
-        List<String> others = new ArrayList<>(Recipes.BASE);
+        List<String> others = new ArrayList<>(Recipes.BASE_PACKAGES);
         others.addAll(List.of(
                 "apache2", "libapache2-mod-php", "php-cli", "php-xml", "tar", "wordpress-theme-twentytwentythree"));
         var environment = new TreeMap<>(Map.of("PATH", Recipes.PATH, "PHP_INI_SCAN_DIR", "/usr/local/etc/php/conf.d"));
@@ -102,15 +102,15 @@ final class ApplicationRecipes {
                 List.of("80/tcp"),
                 List.of("/var/www/html"),
                 "SIGWINCH");
-        return new Recipe("wordpress", "wordpress", others, Recipes.INSTALLATION, steps, run);
+        return new Recipe("wordpress", "wordpress", others, Recipes.INSTALL_ONLY_PACKAGES, steps, run);
     }
 
     /// What `examples/apps/patroni/Dockerfile` builds as `etcd`. Docker Hub has no such image.
     static Recipe etcd() {
-        List<String> others = new ArrayList<>(Recipes.BASE);
+        List<String> others = new ArrayList<>(Recipes.BASE_PACKAGES);
         others.add("etcd-client");
         Run run = new Run(List.of(), List.of("etcd"), Map.of("PATH", Recipes.PATH), List.of(), List.of(), "");
-        return new Recipe("etcd", "etcd-server", others, Recipes.INSTALLATION, Recipes.BASE_STEPS, run);
+        return new Recipe("etcd", "etcd-server", others, Recipes.INSTALL_ONLY_PACKAGES, Recipes.BASE_STEPS, run);
     }
 
     /// What the same file builds as `patroni`.
@@ -125,11 +125,11 @@ final class ApplicationRecipes {
                 new PackageStep.Remove("usr/lib/postgresql/*/lib/{llvmjit*,bitcode}"),
                 new PackageStep.Remove("usr/{share/perl,lib/*/perl,lib/*/libperl*,lib/*/libLLVM*,lib/*/libz3*}"),
                 new PackageStep.LinkAll("usr/local/bin", "usr/lib/postgresql/*/bin/*")));
-        List<String> others = new ArrayList<>(Recipes.BASE);
+        List<String> others = new ArrayList<>(Recipes.BASE_PACKAGES);
         others.addAll(List.of("postgresql", "python3-etcd", "haproxy", "curl", "gunicorn"));
         var environment = new TreeMap<>(Map.of("PATH", Recipes.PATH, "LANG", "C.UTF-8"));
         Run run = new Run(List.of(), List.of("bash"), environment, List.of(), List.of(), "");
-        return new Recipe("patroni", "patroni", others, Recipes.INSTALLATION, steps, run);
+        return new Recipe("patroni", "patroni", others, Recipes.INSTALL_ONLY_PACKAGES, steps, run);
     }
 
     private static String formatLinePerWord(String format, String words) {

@@ -13,30 +13,30 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Keeps other threads and programs from one part of the cache.
 record CacheLock(ReentrantLock threadLock, FileChannel file) implements Closeable {
     /// A file lock excludes other programs, but a second one within this program throws an exception.
-    private static final Map<Path, ReentrantLock> HERE = new ConcurrentHashMap<>();
+    private static final Map<Path, ReentrantLock> THREAD_LOCKS = new ConcurrentHashMap<>();
 
-    /// @param waiting runs before each wait
-    static CacheLock acquire(Path cache, String part, Runnable waiting) throws IOException {
+    /// @param onWait runs before each wait
+    static CacheLock acquire(Path cache, String part, Runnable onWait) throws IOException {
         Path path = Files.createDirectories(cache).toRealPath().resolve(part + ".lock");
-        ReentrantLock here = HERE.computeIfAbsent(path, _ -> new ReentrantLock());
-        if (!here.tryLock()) {
-            waiting.run();
-            here.lock();
+        ReentrantLock threadLock = THREAD_LOCKS.computeIfAbsent(path, _ -> new ReentrantLock());
+        if (!threadLock.tryLock()) {
+            onWait.run();
+            threadLock.lock();
         }
         try {
-            return new CacheLock(here, openAndLock(path, waiting));
+            return new CacheLock(threadLock, openAndLock(path, onWait));
         } catch (IOException | RuntimeException failed) {
-            here.unlock();
+            threadLock.unlock();
             throw failed;
         }
     }
 
     /// The lock ends with the channel.
-    private static FileChannel openAndLock(Path path, Runnable waiting) throws IOException {
+    private static FileChannel openAndLock(Path path, Runnable onWait) throws IOException {
         FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (file.tryLock() == null) {
-                waiting.run();
+                onWait.run();
                 file.lock();
             }
             return file;

@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
 /// Needs apt-get, dpkg-deb and tar on the host, and runs no containers. Each image is built once and kept in the
 /// given directory. Two programs may build at the same time, and no image waits for another to be packed.
 public final class DebianImages {
-    private static final String VERSION = "org.opencontainers.image.version";
+    private static final String VERSION_ANNOTATION = "org.opencontainers.image.version";
 
     private DebianImages() {}
 
@@ -75,7 +75,7 @@ public final class DebianImages {
             return Optional.empty();
         }
         OciLayout image = openOrBuild(recipe.get(), cache, progress);
-        String version = image.image().descriptor().annotations().getOrDefault(VERSION, "");
+        String version = image.image().descriptor().annotations().getOrDefault(VERSION_ANNOTATION, "");
         String requested = tag.replaceFirst("-?(jdk|jre|bookworm|trixie|slim|stable)\\b.*", "");
         if (requested.isEmpty()
                 || requested.equals("latest")
@@ -98,19 +98,19 @@ public final class DebianImages {
         // A changed recipe gives another image.
         String fingerprint =
                 Digest.of(recipe.text().getBytes(StandardCharsets.UTF_8)).brief();
-        Path made = cache.resolve(recipe.name() + "-" + fingerprint);
+        Path imageDirectory = cache.resolve(recipe.name() + "-" + fingerprint);
         // An image appears at once and never changes, so it is read without a lock.
-        if (!Files.exists(made.resolve("index.json"))) {
+        if (!Files.exists(imageDirectory.resolve("index.json"))) {
             try (var _ = CacheLock.acquire(cache, recipe.name(), () -> progress.accept("another pull is making it"))) {
-                if (!Files.exists(made.resolve("index.json"))) {
-                    build(recipe, cache, made, progress);
+                if (!Files.exists(imageDirectory.resolve("index.json"))) {
+                    build(recipe, cache, imageDirectory, progress);
                 }
             }
         }
-        return OciLayout.open(made);
+        return OciLayout.open(imageDirectory);
     }
 
-    private static void build(Recipe recipe, Path cache, Path made, Consumer<String> progress) throws IOException {
+    private static void build(Recipe recipe, Path cache, Path imageDirectory, Consumer<String> progress) throws IOException {
         List<Archive> archives;
         try (var _ = CacheLock.acquire(cache, "packages", () -> progress.accept("apt is fetching for another image"))) {
             archives = new Packages(cache.resolve("packages")).fetch(recipe, progress);
@@ -128,8 +128,8 @@ public final class DebianImages {
             Map<String, String> labels = labels(recipe, main(recipe, archives));
             Map<String, Object> config = imageConfiguration(recipe, archives, Instant.ofEpochSecond(newest));
             writer.finish(layer.get(), config, labels);
-            FileTrees.delete(made);
-            Files.move(draft.resolve("layout"), made, StandardCopyOption.ATOMIC_MOVE);
+            FileTrees.delete(imageDirectory);
+            Files.move(draft.resolve("layout"), imageDirectory, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             FileTrees.delete(draft);
         }
@@ -145,7 +145,7 @@ public final class DebianImages {
     private static Map<String, String> labels(Recipe recipe, Archive main) {
         Map<String, String> labels = new LinkedHashMap<>();
         labels.put("org.opencontainers.image.title", recipe.name());
-        labels.put(VERSION, version(recipe, main));
+        labels.put(VERSION_ANNOTATION, version(recipe, main));
         labels.put("org.opencontainers.image.vendor", "Debian");
         labels.put("org.opencontainers.image.source", "deb:" + main.name() + "=" + main.version());
         labels.put(

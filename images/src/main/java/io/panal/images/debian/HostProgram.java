@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Runs a program of the host and waits for its end.
 record HostProgram(List<String> command) {
-    private static final int MINUTES = 10;
-    private static final int LONGEST_COMPLAINT = 2000;
+    private static final int TIMEOUT_MINUTES = 10;
+    private static final int STDERR_CHARACTERS_MAX = 2000;
     private static final int ELF_MACHINE_OFFSET = 18;
     private static final int ELF_AARCH64 = 183;
 
@@ -67,13 +67,13 @@ record HostProgram(List<String> command) {
     }
 
     private void run(ProcessBuilder.Redirect target, Reader reader) throws IOException {
-        Path complaints = Files.createTempFile("panal", ".err");
+        Path stderrFile = Files.createTempFile("panal", ".err");
         try {
             ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(target);
             builder.environment().putAll(OutboundSettings.ofProcess().variables());
             builder.environment().put("LC_ALL", "C");
             builder.environment().put("DEBIAN_FRONTEND", "noninteractive");
-            builder.redirectError(complaints.toFile());
+            builder.redirectError(stderrFile.toFile());
             builder.redirectInput(Path.of("/dev/null").toFile());
             Process process = start(builder);
             try (InputStream output = process.getInputStream()) {
@@ -83,10 +83,10 @@ record HostProgram(List<String> command) {
                 process.destroyForcibly();
             }
             if (process.exitValue() != 0) {
-                throw failure("exit code " + process.exitValue(), Files.readString(complaints));
+                throw failure("exit code " + process.exitValue(), Files.readString(stderrFile));
             }
         } finally {
-            Files.deleteIfExists(complaints);
+            Files.deleteIfExists(stderrFile);
         }
     }
 
@@ -103,17 +103,17 @@ record HostProgram(List<String> command) {
 
     private void await(Process process) throws IOException {
         try {
-            if (!process.waitFor(MINUTES, TimeUnit.MINUTES)) {
-                throw failure("no end after " + MINUTES + " minutes", "");
+            if (!process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
+                throw failure("no end after " + TIMEOUT_MINUTES + " minutes", "");
             }
         } catch (InterruptedException _) {
             throw Interrupts.failure(command.getFirst() + " was stopped");
         }
     }
 
-    private IOException failure(String how, String complaint) {
-        String said = complaint.strip();
-        String end = said.substring(Math.max(0, said.length() - LONGEST_COMPLAINT));
-        return new IOException("%s: %s: %s".formatted(command.getFirst(), how, end));
+    private IOException failure(String reason, String stderr) {
+        String stripped = stderr.strip();
+        String tail = stripped.substring(Math.max(0, stripped.length() - STDERR_CHARACTERS_MAX));
+        return new IOException("%s: %s: %s".formatted(command.getFirst(), reason, tail));
     }
 }

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 ///
 /// Apt gets the package list of an empty machine, so that it returns all dependencies.
 final class Packages {
-    private static final Pattern LINE =
+    private static final Pattern PRINT_URIS_LINE =
             Pattern.compile("'\\S+' (?<file>(?<name>[a-z0-9][a-z0-9+.-]*)_(?<version>[^_ ]+)_[a-z0-9]+\\.deb) ");
 
     private final Path directory;
@@ -43,7 +43,7 @@ final class Packages {
         }
 
         private static Archive of(String line, Path archives) throws IOException {
-            Matcher match = LINE.matcher(line);
+            Matcher match = PRINT_URIS_LINE.matcher(line);
             if (!match.lookingAt()) {
                 throw new IOException("apt-get named no package: " + line);
             }
@@ -102,7 +102,7 @@ final class Packages {
         return archives;
     }
 
-    private HostProgram aptInstallCommand(Recipe recipe, String place, String action) {
+    private HostProgram aptInstallCommand(Recipe recipe, String archiveDirectory, String action) {
         List<String> words = new ArrayList<>(List.of(
                 "apt-get",
                 "-qq",
@@ -110,7 +110,7 @@ final class Packages {
                 "-o",
                 "Dir::State::status=" + directory.resolve("status"),
                 "-o",
-                "Dir::Cache::archives=" + directory.resolve(place) + "/",
+                "Dir::Cache::archives=" + directory.resolve(archiveDirectory) + "/",
                 "-o",
                 // Without a cache of its own, each call would read all package lists again.
                 "Dir::Cache::pkgcache=" + directory.resolve("pkgcache.bin"),

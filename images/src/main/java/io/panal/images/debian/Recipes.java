@@ -12,7 +12,7 @@ final class Recipes {
     static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     /// A shell, its tools, and the users and libraries that all Debian packages need.
-    static final List<String> BASE = List.of(
+    static final List<String> BASE_PACKAGES = List.of(
             "base-files",
             "base-passwd",
             "bash",
@@ -25,7 +25,7 @@ final class Recipes {
             "libc-bin");
 
     /// Packages that only dpkg and its scripts need.
-    static final List<String> INSTALLATION = List.of("dpkg", "debconf", "libdebconfclient0");
+    static final List<String> INSTALL_ONLY_PACKAGES = List.of("dpkg", "debconf", "libdebconfclient0");
 
     /// What the scripts of the base packages would do.
     static final List<PackageStep> BASE_STEPS = List.of(
@@ -73,7 +73,7 @@ final class Recipes {
     /// A shell and its tools, without apt: if no registry answers, there is probably no package server either.
     private static Recipe debian() {
         Run run = new Run(List.of(), List.of("bash"), Map.of("PATH", PATH), List.of(), List.of(), "");
-        return new Recipe("debian", "base-files", BASE, INSTALLATION, BASE_STEPS, run);
+        return new Recipe("debian", "base-files", BASE_PACKAGES, INSTALL_ONLY_PACKAGES, BASE_STEPS, run);
     }
 
     /// A host for machines. Its authorities are Debian's, never those of the host that builds it.
@@ -95,10 +95,10 @@ final class Recipes {
         }
         // Git needs Perl only for rare commands.
         steps.add(new PackageStep.Remove("usr/{share/perl,share/perl5,lib/*/perl,lib/*/libperl*}"));
-        List<String> others = new ArrayList<>(BASE);
+        List<String> others = new ArrayList<>(BASE_PACKAGES);
         others.addAll(packages);
         Run run = new Run(List.of(), List.of("bash"), Map.of("PATH", PATH), List.of(), List.of(), "");
-        return new Recipe("system", "base-files", others, INSTALLATION, steps, run);
+        return new Recipe("system", "base-files", others, INSTALL_ONLY_PACKAGES, steps, run);
     }
 
     /// The program of the public image `registry:2`, with both of its names.
@@ -127,7 +127,7 @@ final class Recipes {
                             interval: 10s
                             threshold: 3
                         """)));
-        List<String> others = new ArrayList<>(BASE);
+        List<String> others = new ArrayList<>(BASE_PACKAGES);
         others.add("ca-certificates");
         Run run = new Run(
                 List.of("/entrypoint.sh"),
@@ -136,7 +136,7 @@ final class Recipes {
                 List.of("5000/tcp"),
                 List.of("/var/lib/registry"),
                 "");
-        return new Recipe("registry", "docker-registry", others, INSTALLATION, steps, run);
+        return new Recipe("registry", "docker-registry", others, INSTALL_ONLY_PACKAGES, steps, run);
     }
 
     private static Recipe postgres() {
@@ -153,7 +153,7 @@ final class Recipes {
                 new PackageStep.Remove("usr/lib/postgresql/*/lib/{llvmjit*,bitcode}"),
                 new PackageStep.Remove("usr/lib/*/{libLLVM*,libz3*}"),
                 new PackageStep.Script("usr/local/bin/docker-entrypoint.sh", "postgres.sh")));
-        List<String> others = new ArrayList<>(BASE);
+        List<String> others = new ArrayList<>(BASE_PACKAGES);
         others.addAll(List.of("postgresql-client", "util-linux", "gzip", "xz-utils", "zstd", "libc-l10n"));
         Map<String, String> environment = new LinkedHashMap<>();
         environment.put("PATH", PATH + ":/usr/lib/postgresql/%2$s/bin");
@@ -168,7 +168,7 @@ final class Recipes {
                 List.of("5432/tcp"),
                 volumes,
                 "SIGINT");
-        return new Recipe("postgres", "postgresql", others, INSTALLATION, steps, run);
+        return new Recipe("postgres", "postgresql", others, INSTALL_ONLY_PACKAGES, steps, run);
     }
 
     /// The Java that runs this program.
@@ -176,7 +176,7 @@ final class Recipes {
         String version = System.getProperty("java.version");
         List<PackageStep> steps = new ArrayList<>(BASE_STEPS);
         steps.add(new PackageStep.Java("opt/java/openjdk", isWhole));
-        List<String> others = new ArrayList<>(BASE);
+        List<String> others = new ArrayList<>(BASE_PACKAGES);
         // Debian's JDK uses the system's libraries.
         others.addAll(List.of("ca-certificates", "curl", "zlib1g", "libstdc++6"));
         Map<String, String> environment = new LinkedHashMap<>();
@@ -187,13 +187,13 @@ final class Recipes {
         Run run = new Run(
                 List.of(), isWhole ? List.of("jshell") : List.of("bash"), environment, List.of(), List.of(), "");
         String name = isWhole ? "eclipse-temurin" : "eclipse-temurin-jre";
-        return new Recipe(name, "base-files", others, INSTALLATION, steps, run, version);
+        return new Recipe(name, "base-files", others, INSTALL_ONLY_PACKAGES, steps, run, version);
     }
 
     /// Debian's nginx with its welcome page. Logs, port, signal and the site's file, `conf.d/default.conf`, are the
     /// same as in the official image, because users replace that file.
     static Recipe nginx() {
-        List<String> others = new ArrayList<>(BASE);
+        List<String> others = new ArrayList<>(BASE_PACKAGES);
         others.add("curl");
         List<PackageStep> steps = new ArrayList<>(BASE_STEPS);
         steps.addAll(List.of(
@@ -217,7 +217,7 @@ final class Recipes {
         environment.put("NGINX_VERSION", "%s");
         Run run = new Run(
                 List.of(), List.of("nginx", "-g", "daemon off;"), environment, List.of("80/tcp"), List.of(), "SIGQUIT");
-        return new Recipe("nginx", "nginx", others, INSTALLATION, steps, run);
+        return new Recipe("nginx", "nginx", others, INSTALL_ONLY_PACKAGES, steps, run);
     }
 
     /// One static program with all its names.

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 ///
 /// The scripts themselves are not executed, because they would need the packages' programs to run inside.
 final class RootDirectory {
-    private static final List<String> MERGED = List.of("bin", "sbin", "lib", "lib64");
-    private static final List<String> UNWANTED =
+    private static final List<String> USR_MERGED_DIRECTORIES = List.of("bin", "sbin", "lib", "lib64");
+    private static final List<String> EXCLUDED_DIRECTORIES =
             List.of("usr/share/locale", "usr/share/man", "usr/share/info", "usr/share/lintian", "var/cache/ldconfig");
 
     private final Path root;
@@ -31,7 +31,7 @@ final class RootDirectory {
 
     /// Unpacks into a directory, which it creates.
     static RootDirectory unpack(List<Archive> archives, Path root) throws IOException {
-        for (String name : MERGED) {
+        for (String name : USR_MERGED_DIRECTORIES) {
             Files.createDirectories(root.resolve("usr").resolve(name));
             Files.createSymbolicLink(root.resolve(name), Path.of("usr/" + name));
         }
@@ -75,7 +75,7 @@ final class RootDirectory {
         if (isRootUser() && Files.exists(root.resolve("usr/sbin/ldconfig"))) {
             HostProgram.of("ldconfig", "-r", root.toString()).run();
         }
-        for (String unwanted : UNWANTED) {
+        for (String unwanted : EXCLUDED_DIRECTORIES) {
             FileTrees.delete(root.resolve(unwanted));
         }
         keepCopyrightsOnly();

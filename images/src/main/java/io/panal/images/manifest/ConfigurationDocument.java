@@ -15,8 +15,8 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ConfigurationDocument {
     public static final int LARGEST_BYTES = 1 << 20;
 
-    private static final String TOP = "";
-    private static final List<String> PROCESS = List.of(
+    private static final String ROOT_OBJECT = "";
+    private static final List<String> CONTAINER_CONFIG_FIELDS = List.of(
             "ArgsEscaped",
             "Cmd",
             "Domainname",
@@ -35,8 +35,8 @@ public final class ConfigurationDocument {
             "WorkingDir");
 
     /// The field names of each object, by the object's name in lower case.
-    private static final Map<String, List<String>> NAMES = Map.of(
-            TOP,
+    private static final Map<String, List<String>> FIELDS_BY_OBJECT = Map.of(
+            ROOT_OBJECT,
             List.of(
                     "architecture",
                     "author",
@@ -53,9 +53,9 @@ public final class ConfigurationDocument {
                     "rootfs",
                     "variant"),
             "config",
-            PROCESS,
+            CONTAINER_CONFIG_FIELDS,
             "container_config",
-            PROCESS,
+            CONTAINER_CONFIG_FIELDS,
             "healthcheck",
             List.of("Interval", "Retries", "StartInterval", "StartPeriod", "Test", "Timeout"),
             "history",
@@ -72,18 +72,18 @@ public final class ConfigurationDocument {
     ///
     /// @throws tools.jackson.core.JacksonException if it is not JSON, is too large, or names more than 500 layers
     public static JsonNode read(byte[] json) {
-        JsonNode document = normalizeFieldNames(TOP, LimitedJson.read("the image's configuration", json, LARGEST_BYTES));
+        JsonNode document = normalizeFieldNames(ROOT_OBJECT, LimitedJson.read("the image's configuration", json, LARGEST_BYTES));
         if (document.path("rootfs").path("diff_ids").size() > LAYERS_MAX) {
             throw new StreamConstraintsException("the image has more than %d layers".formatted(LAYERS_MAX));
         }
         return document;
     }
 
-    private static JsonNode normalizeFieldNames(String place, JsonNode node) {
-        List<String> names = NAMES.get(place);
+    private static JsonNode normalizeFieldNames(String objectName, JsonNode node) {
+        List<String> names = FIELDS_BY_OBJECT.get(objectName);
         if (names != null && node instanceof ArrayNode list) {
             ArrayNode all = JsonMapper.shared().createArrayNode();
-            list.forEach(each -> all.add(normalizeFieldNames(place, each)));
+            list.forEach(element -> all.add(normalizeFieldNames(objectName, element)));
             return all;
         }
         if (names == null || !(node instanceof ObjectNode object)) {

@@ -8,20 +8,20 @@ import tools.jackson.databind.json.JsonMapper;
 /// Reads a stranger's JSON. A value of two bytes becomes objects of a hundred, so their number is limited too.
 public final class LimitedJson {
     /// Names and brackets count too; enough for an image that exposes 30,000 ports.
-    private static final int MOST_TOKENS = 100_000;
+    private static final int TOKENS_MAX = 100_000;
 
     private LimitedJson() {}
 
-    /// @param what names the document in the message
+    /// @param documentName names the document in the message
     /// @throws StreamConstraintsException if the document is too large, with a message for users
-    public static JsonNode read(String what, byte[] json, int largestBytes) {
-        if (json.length > largestBytes) {
-            throw new StreamConstraintsException("%s is larger than %d MiB".formatted(what, largestBytes >> 20));
+    public static JsonNode read(String documentName, byte[] json, int bytesMax) {
+        if (json.length > bytesMax) {
+            throw new StreamConstraintsException("%s is larger than %d MiB".formatted(documentName, bytesMax >> 20));
         }
         try (JsonParser parser = JsonMapper.shared().createParser(json)) {
-            for (int count = 1; json.length > MOST_TOKENS && parser.nextToken() != null; count++) {
-                if (count > MOST_TOKENS) {
-                    throw new StreamConstraintsException("%s has more than %d values".formatted(what, MOST_TOKENS));
+            for (int count = 1; json.length > TOKENS_MAX && parser.nextToken() != null; count++) {
+                if (count > TOKENS_MAX) {
+                    throw new StreamConstraintsException("%s has more than %d values".formatted(documentName, TOKENS_MAX));
                 }
             }
         }

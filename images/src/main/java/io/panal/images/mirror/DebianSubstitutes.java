@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 ///
 /// @param cache the directory where they are kept
 public record DebianSubstitutes(Path cache) implements Substitutes {
-    private static final String DESCRIPTION = "org.opencontainers.image.description";
+    private static final String DESCRIPTION_ANNOTATION = "org.opencontainers.image.description";
 
     @Override
     public Optional<Substitute> find(Reference name, Consumer<String> progress) throws IOException {
@@ -25,7 +25,7 @@ public record DebianSubstitutes(Path cache) implements Substitutes {
     }
 
     private static Substitute substitute(OciLayout image) throws IOException {
-        String origin = image.image().descriptor().annotations().getOrDefault(DESCRIPTION, "an image made here");
+        String origin = image.image().descriptor().annotations().getOrDefault(DESCRIPTION_ANNOTATION, "an image made here");
         return new Substitute(
                 image,
                 image.manifest(),

@@ -31,16 +31,16 @@ public final class PublicImages implements Upstream {
 
     private final RegistryClient client;
     private final Path cache;
-    private final MirrorDiskLimits room;
+    private final MirrorDiskLimits diskLimits;
     private final InstantSource clock;
-    private final Map<String, CachedTag> known = new ConcurrentHashMap<>();
-    private volatile Instant silentUntil = Instant.MIN;
+    private final Map<String, CachedTag> tagCache = new ConcurrentHashMap<>();
+    private volatile Instant skipRegistryUntil = Instant.MIN;
 
     private record CachedTag(Optional<Digest> digest, Instant until) {}
 
     /// @param cache the directory for images built from packages
-    public PublicImages(RegistryClient client, Path cache, MirrorDiskLimits room, InstantSource clock) {
-        this.room = room;
+    public PublicImages(RegistryClient client, Path cache, MirrorDiskLimits diskLimits, InstantSource clock) {
+        this.diskLimits = diskLimits;
         this.client = client;
         this.cache = cache;
         this.clock = clock;
@@ -50,49 +50,49 @@ public final class PublicImages implements Upstream {
     public void fetchInto(String registry, String path, String tag, boolean isHere) throws IOException {
         Instant now = clock.instant();
         String key = path + ":" + tag;
-        CachedTag last = known.get(key);
+        CachedTag last = tagCache.get(key);
         // Images that users pushed stay as they are, even if the public registry has another image with the same
         // name.
         if ((last != null && now.isBefore(last.until)) || (isHere && !path.startsWith("library/"))) {
             return;
         }
-        Reference here = new Reference(registry, path, Optional.of(tag), Optional.empty());
-        if (now.isAfter(silentUntil)) {
+        Reference mirrorName = new Reference(registry, path, Optional.of(tag), Optional.empty());
+        if (now.isAfter(skipRegistryUntil)) {
             try {
-                Reference there = new Reference(Reference.DEFAULT_DOMAIN, path, Optional.of(tag), Optional.empty());
-                Optional<Digest> digest = copy(there, here, last == null ? Optional.empty() : last.digest);
-                known.put(key, new CachedTag(digest, now.plus(CACHE_VALIDITY)));
+                Reference publicName = new Reference(Reference.DEFAULT_DOMAIN, path, Optional.of(tag), Optional.empty());
+                Optional<Digest> digest = copy(publicName, mirrorName, last == null ? Optional.empty() : last.digest);
+                tagCache.put(key, new CachedTag(digest, now.plus(CACHE_VALIDITY)));
                 return;
-            } catch (RegistryException silent) {
-                if (silent.kind() != RegistryException.Kind.UNREACHABLE) {
-                    throw silent;
+            } catch (RegistryException failure) {
+                if (failure.kind() != RegistryException.Kind.UNREACHABLE) {
+                    throw failure;
                 }
-                silentUntil = clock.instant().plus(CACHE_VALIDITY);
-                LOG.log(Level.INFO, () -> "public registry does not respond reason=" + silent.getMessage());
+                skipRegistryUntil = clock.instant().plus(CACHE_VALIDITY);
+                LOG.log(Level.INFO, () -> "public registry does not respond reason=" + failure.getMessage());
             }
         }
         if (!isHere) {
-            buildAndPushSubstitute(path, tag, here);
+            buildAndPushSubstitute(path, tag, mirrorName);
         }
     }
 
-    private Optional<Digest> copy(Reference there, Reference here, Optional<Digest> last) throws IOException {
-        Repository repository = client.repository(there, RegistryCredentials.anonymous(), Access.PULL);
-        Optional<Digest> now = repository.resolve(there.selector()).map(Descriptor::digest);
-        if (now.isPresent() && now.equals(last)) {
-            return now;
+    private Optional<Digest> copy(Reference publicName, Reference mirrorName, Optional<Digest> previousDigest) throws IOException {
+        Repository repository = client.repository(publicName, RegistryCredentials.anonymous(), Access.PULL);
+        Optional<Digest> currentDigest = repository.resolve(publicName.selector()).map(Descriptor::digest);
+        if (currentDigest.isPresent() && currentDigest.equals(previousDigest)) {
+            return currentDigest;
         }
-        RemoteContent content = RemoteContent.of(repository, there.selector());
-        room.requireSpace(content.sizeBytes());
-        Pusher.Order order = new Pusher.Order(here, content.target(), RegistryCredentials.anonymous());
+        RemoteContent content = RemoteContent.of(repository, publicName.selector());
+        diskLimits.requireSpace(content.sizeBytes());
+        Pusher.Order order = new Pusher.Order(mirrorName, content.target(), RegistryCredentials.anonymous());
         Descriptor _ = new Pusher(client, content).push(order, _ -> {});
         return Optional.of(content.target().digest());
     }
 
-    private void buildAndPushSubstitute(String path, String tag, Reference here) throws IOException {
+    private void buildAndPushSubstitute(String path, String tag, Reference mirrorName) throws IOException {
         Optional<OciLayout> image = DebianImages.find(path, tag, cache, _ -> {});
         if (image.isPresent()) {
-            Descriptor pushed = DebianImages.push(image.get(), here, client);
+            Descriptor pushed = DebianImages.push(image.get(), mirrorName, client);
             LOG.log(
                     Level.INFO,
                     () -> "image made from packages path=%s tag=%s digest=%s".formatted(path, tag, pushed.digest()));

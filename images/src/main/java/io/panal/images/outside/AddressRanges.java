@@ -38,7 +38,7 @@ public final class AddressRanges {
                 .isPresent();
     }
 
-    private static BigInteger networkPrefix(byte[] address, int freeBits) {
-        return new BigInteger(1, address).shiftRight(freeBits);
+    private static BigInteger networkPrefix(byte[] address, int hostBits) {
+        return new BigInteger(1, address).shiftRight(hostBits);
     }
 }

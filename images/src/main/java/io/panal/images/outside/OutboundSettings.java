@@ -7,9 +7,9 @@ import java.util.Map;
 
 /// The settings for connections to servers outside the swarm.
 public final class OutboundSettings {
-    private static final Path DOCKERS_CERTIFICATES = Path.of("/etc/docker/certs.d");
+    private static final Path DOCKER_CERTIFICATES_DIRECTORY = Path.of("/etc/docker/certs.d");
 
-    private static volatile OutboundSettings ofProcess = new OutboundSettings(System.getenv(), DOCKERS_CERTIFICATES);
+    private static volatile OutboundSettings ofProcess = new OutboundSettings(System.getenv(), DOCKER_CERTIFICATES_DIRECTORY);
 
     static {
         // By default the JDK keeps a password from a proxy when it asks for a tunnel. It reads this setting once.
@@ -33,7 +33,7 @@ public final class OutboundSettings {
 
     /// Settings without any proxy, for servers that this program has started itself.
     public static OutboundSettings direct() {
-        return new OutboundSettings(Map.of(), DOCKERS_CERTIFICATES);
+        return new OutboundSettings(Map.of(), DOCKER_CERTIFICATES_DIRECTORY);
     }
 
     /// Replaces variables of this process's environment, as dockerd does with its settings when it starts. Java
@@ -41,7 +41,7 @@ public final class OutboundSettings {
     public static void override(Map<String, String> variables) {
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.putAll(variables);
-        ofProcess = new OutboundSettings(environment, DOCKERS_CERTIFICATES);
+        ofProcess = new OutboundSettings(environment, DOCKER_CERTIFICATES_DIRECTORY);
     }
 
     public Proxies proxies() {
@@ -51,7 +51,7 @@ public final class OutboundSettings {
     /// The variables that make another program use the same proxies and the same authorities.
     public Map<String, String> variables() {
         Map<String, String> variables = new HashMap<>(proxies().variables());
-        for (String name : List.of(SystemCas.FILE, SystemCas.DIRECTORIES)) {
+        for (String name : List.of(SystemCas.FILE_VARIABLE, SystemCas.DIRECTORIES_VARIABLE)) {
             String value = environment.getOrDefault(name, "");
             if (!value.isEmpty()) {
                 variables.put(name, value);

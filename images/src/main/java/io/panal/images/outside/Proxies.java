@@ -16,16 +16,16 @@ import java.util.stream.Stream;
 ///
 /// Only `localhost` and loopback addresses are exempt by themselves. Source: Go's package `httpproxy`.
 public final class Proxies {
-    private static final Pattern WITH_PORT = Pattern.compile("(\\[.*]|[^:]*):(\\d+)");
+    private static final Pattern HOST_WITH_PORT = Pattern.compile("(\\[.*]|[^:]*):(\\d+)");
 
-    private final String https;
-    private final String http;
-    private final List<String> exempt;
+    private final String httpsProxy;
+    private final String httpProxy;
+    private final List<String> noProxyEntries;
 
     Proxies(Map<String, String> environment) {
-        https = variable(environment, "HTTPS_PROXY");
-        http = variable(environment, "HTTP_PROXY");
-        exempt = Stream.of(variable(environment, "NO_PROXY").split(",", -1))
+        httpsProxy = variable(environment, "HTTPS_PROXY");
+        httpProxy = variable(environment, "HTTP_PROXY");
+        noProxyEntries = Stream.of(variable(environment, "NO_PROXY").split(",", -1))
                 .map(entry -> entry.strip().toLowerCase(Locale.ROOT))
                 .map(entry -> entry.startsWith("*.") ? entry.substring(1) : entry)
                 .filter(entry -> !entry.isEmpty())
@@ -49,7 +49,7 @@ public final class Proxies {
         int port = url.getPort() >= 0 ? url.getPort() : isTls(url) ? 443 : 80;
         return !proxyAddressFor(url).isEmpty()
                 && !AddressRanges.isThisHost(host)
-                && exempt.stream().noneMatch(entry -> matchesNoProxyEntry(entry, host, port));
+                && noProxyEntries.stream().noneMatch(entry -> matchesNoProxyEntry(entry, host, port));
     }
 
     /// @throws SettingsException if the proxy's address is invalid
@@ -58,7 +58,7 @@ public final class Proxies {
     }
 
     private String proxyAddressFor(URI url) {
-        return isTls(url) ? https : http;
+        return isTls(url) ? httpsProxy : httpProxy;
     }
 
     static boolean isTls(URI url) {
@@ -66,7 +66,7 @@ public final class Proxies {
     }
 
     private static boolean matchesNoProxyEntry(String entry, String host, int port) {
-        Matcher parts = WITH_PORT.matcher(entry);
+        Matcher parts = HOST_WITH_PORT.matcher(entry);
         if (parts.matches()) {
             return parts.group(2).equals(Integer.toString(port)) && matchesNoProxyEntry(parts.group(1), host);
         }
@@ -84,17 +84,17 @@ public final class Proxies {
 
     /// In both cases, because curl and apt read only lower case; they also need to be told about this host.
     Map<String, String> variables() {
-        if (http.isEmpty() && https.isEmpty()) {
+        if (httpProxy.isEmpty() && httpsProxy.isEmpty()) {
             return Map.of();
         }
-        String direct = exempt.contains("*")
+        String direct = noProxyEntries.contains("*")
                 ? "*"
                 : String.join(
                         ",",
-                        Stream.concat(exempt.stream(), Stream.of("localhost", "127.0.0.1", "::1"))
+                        Stream.concat(noProxyEntries.stream(), Stream.of("localhost", "127.0.0.1", "::1"))
                                 .toList());
         Map<String, String> variables = new HashMap<>();
-        for (var variable : Map.of("HTTP_PROXY", normalizeProxyUrl(http), "HTTPS_PROXY", normalizeProxyUrl(https), "NO_PROXY", direct)
+        for (var variable : Map.of("HTTP_PROXY", normalizeProxyUrl(httpProxy), "HTTPS_PROXY", normalizeProxyUrl(httpsProxy), "NO_PROXY", direct)
                 .entrySet()) {
             variables.put(variable.getKey(), variable.getValue());
             variables.put(variable.getKey().toLowerCase(Locale.ROOT), variable.getValue());

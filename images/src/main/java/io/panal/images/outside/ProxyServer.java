@@ -19,17 +19,17 @@ record ProxyServer(String scheme, String host, int port, Optional<String> login)
     private static final Pattern ADDRESS = Pattern.compile(
             "(?s)(?:([a-zA-Z0-9]+)://)?(?:(.*)@)?([\\w.-]+|\\[[0-9a-fA-F:.]+])(?::(\\d{1,5}))?(?:/[^@]*)?");
 
-    private static final Pattern ESCAPE = Pattern.compile("%(\\p{XDigit}{2})");
-    private static final int LAST_PORT = 65_535;
+    private static final Pattern PERCENT_ESCAPE = Pattern.compile("%(\\p{XDigit}{2})");
+    private static final int PORT_MAX = 65_535;
 
     static ProxyServer parse(String text) throws IOException {
         Matcher parts = ADDRESS.matcher(text.strip());
-        if (!parts.matches() || (parts.group(4) != null && Integer.parseInt(parts.group(4)) > LAST_PORT)) {
+        if (!parts.matches() || (parts.group(4) != null && Integer.parseInt(parts.group(4)) > PORT_MAX)) {
             throw new SettingsException("the proxy's address \"%s\" is invalid: write http://[USER:PASSWORD@]HOST:PORT"
                     .formatted(Proxies.maskCredentials(text)));
         }
         String scheme = parts.group(1) == null ? "http" : parts.group(1).toLowerCase(Locale.ROOT);
-        int usualPort = switch (scheme) {
+        int defaultPort = switch (scheme) {
             case "http" -> 80;
             case "https" -> 443;
             default -> 1080;
@@ -37,13 +37,13 @@ record ProxyServer(String scheme, String host, int port, Optional<String> login)
         return new ProxyServer(
                 scheme,
                 parts.group(3),
-                parts.group(4) == null ? usualPort : Integer.parseInt(parts.group(4)),
+                parts.group(4) == null ? defaultPort : Integer.parseInt(parts.group(4)),
                 Optional.ofNullable(parts.group(2)).map(ProxyServer::percentDecode));
     }
 
     private static String percentDecode(String login) {
         String bytes = new String(login.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
-        return ESCAPE.matcher(bytes.contains(":") ? bytes : bytes + ":")
+        return PERCENT_ESCAPE.matcher(bytes.contains(":") ? bytes : bytes + ":")
                 .replaceAll(escape ->
                         Matcher.quoteReplacement(Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
     }

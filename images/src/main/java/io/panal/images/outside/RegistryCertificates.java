@@ -37,14 +37,14 @@ record RegistryCertificates(List<CertificateFile> caFiles, List<Pair> clients) {
     }
 
     static RegistryCertificates scan(Path directory) throws IOException {
-        List<CertificateFile> authorities = new ArrayList<>();
+        List<CertificateFile> caFiles = new ArrayList<>();
         List<Pair> clients = new ArrayList<>();
         for (Path path : CertificateFile.list(directory)) {
             String name = path.getFileName().toString();
             Path chain = directory.resolve(name.replaceFirst("\\.key$", ".cert"));
             Path key = directory.resolve(name.replaceFirst("\\.cert$", ".key"));
             if (name.endsWith(".crt")) {
-                authorities.add(requireReadableFile(path));
+                caFiles.add(requireReadableFile(path));
             } else if (!Files.exists(key) && name.endsWith(".cert")) {
                 throw new SettingsException(
                         "missing key %s for client certificate %s. CA certificates must use the extension .crt"
@@ -56,7 +56,7 @@ record RegistryCertificates(List<CertificateFile> caFiles, List<Pair> clients) {
                 clients.add(new Pair(requireReadableFile(chain), requireReadableFile(key)));
             }
         }
-        return new RegistryCertificates(authorities, clients);
+        return new RegistryCertificates(caFiles, clients);
     }
 
     private static CertificateFile requireReadableFile(Path path) throws SettingsException {

@@ -18,7 +18,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 ///
 /// Like Docker, and unlike the JDK alone, it honours a root's own dates and the names to which it is limited.
 final class ServerTrust extends X509ExtendedTrustManager {
-    private static final String NAME_CONSTRAINTS = "2.5.29.30";
+    private static final String NAME_CONSTRAINTS_OID = "2.5.29.30";
 
     private final List<X509Certificate> roots;
 
@@ -47,7 +47,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
     }
 
     private static boolean hasIssued(X509Certificate root, X509Certificate[] chain) {
-        return Stream.of(chain).anyMatch(each -> each.getIssuerX500Principal().equals(root.getSubjectX500Principal()));
+        return Stream.of(chain).anyMatch(certificate -> certificate.getIssuerX500Principal().equals(root.getSubjectX500Principal()));
     }
 
     private static Optional<String> rejectionReason(X509Certificate root, X509Certificate server) {
@@ -66,7 +66,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
     }
 
     private static boolean satisfiesNameConstraints(X509Certificate root, X509Certificate server) {
-        byte[] wrapped = root.getExtensionValue(NAME_CONSTRAINTS);
+        byte[] wrapped = root.getExtensionValue(NAME_CONSTRAINTS_OID);
         if (wrapped == null) {
             return true;
         }

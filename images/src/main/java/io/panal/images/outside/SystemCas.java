@@ -12,26 +12,26 @@ import java.util.stream.Stream;
 ///
 /// Source: the places where Go's `crypto/x509` looks on Linux, and so dockerd.
 final class SystemCas {
-    static final String FILE = "SSL_CERT_FILE";
-    static final String DIRECTORIES = "SSL_CERT_DIR";
+    static final String FILE_VARIABLE = "SSL_CERT_FILE";
+    static final String DIRECTORIES_VARIABLE = "SSL_CERT_DIR";
 
-    private static final List<String> USUAL_BUNDLES = List.of(
+    private static final List<String> DEFAULT_BUNDLES = List.of(
             "/etc/ssl/certs/ca-certificates.crt",
             "/etc/pki/tls/certs/ca-bundle.crt",
             "/etc/ssl/ca-bundle.pem",
             "/etc/pki/tls/cacert.pem",
             "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
             "/etc/ssl/cert.pem");
-    private static final String USUAL_DIRECTORIES = "/etc/ssl/certs:/etc/pki/tls/certs";
+    private static final String DEFAULT_DIRECTORIES = "/etc/ssl/certs:/etc/pki/tls/certs";
 
     private final List<String> bundles;
     private final List<String> directories;
 
     SystemCas(Map<String, String> environment) {
-        String file = environment.getOrDefault(FILE, "");
-        String named = environment.getOrDefault(DIRECTORIES, "");
-        bundles = file.isEmpty() ? USUAL_BUNDLES : List.of(file);
-        directories = Stream.of((named.isEmpty() ? USUAL_DIRECTORIES : named).split(":", -1))
+        String file = environment.getOrDefault(FILE_VARIABLE, "");
+        String named = environment.getOrDefault(DIRECTORIES_VARIABLE, "");
+        bundles = file.isEmpty() ? DEFAULT_BUNDLES : List.of(file);
+        directories = Stream.of((named.isEmpty() ? DEFAULT_DIRECTORIES : named).split(":", -1))
                 .filter(directory -> !directory.isEmpty())
                 .toList();
     }

@@ -18,14 +18,14 @@ import javax.net.ssl.SSLException;
 
 /// Says why a TLS handshake failed, beginning with docker's words, and what to do.
 public final class TlsFailures {
-    private static final String UNVERIFIED = "tls: failed to verify certificate: x509: ";
+    private static final String VERIFICATION_FAILURE_PREFIX = "tls: failed to verify certificate: x509: ";
 
     /// Where a certificate belongs that counts for all servers.
-    public static final String SYSTEM =
+    public static final String SYSTEM_TRUST_ADVICE =
             "among this host's CAs (Debian: /usr/local/share/ca-certificates/NAME.crt, then update-ca-certificates)";
 
     /// The JDK reports the server's alert only in words.
-    private static final Pattern REFUSED_CLIENT =
+    private static final Pattern CLIENT_REJECTED_ALERT =
             Pattern.compile("Received fatal alert: (\\w*certificate\\w*|unknown_ca|handshake_failure)");
 
     private TlsFailures() {}
@@ -50,24 +50,24 @@ public final class TlsFailures {
             return Optional.of("remote error: tls: " + alert.get().replace('_', ' ') + advice);
         }
         if (isUnknownCa(failure)) {
-            return Optional.of(UNVERIFIED
+            return Optional.of(VERIFICATION_FAILURE_PREFIX
                     + "certificate signed by unknown authority; on this node, put the PEM certificate of the CA of %s %s%s"
                             .formatted(
                                     host,
                                     directory
                                             .map("at %s/ca.crt, or "::formatted)
                                             .orElse(""),
-                                    SYSTEM));
+                                    SYSTEM_TRUST_ADVICE));
         }
-        String said = causes.getLast().getMessage();
+        String rootMessage = causes.getLast().getMessage();
         if (causes.getLast() instanceof CertificateExpiredException
                 || causes.getLast() instanceof CertificateNotYetValidException) {
-            return Optional.of(UNVERIFIED
+            return Optional.of(VERIFICATION_FAILURE_PREFIX
                     + "certificate has expired or is not yet valid (%s); check this node's clock, or renew the certificate of %s"
-                            .formatted(said, host));
+                            .formatted(rootMessage, host));
         }
         return causes.stream().anyMatch(CertificateException.class::isInstance)
-                ? Optional.of(UNVERIFIED + "certificate is not valid for %s: %s".formatted(host, said))
+                ? Optional.of(VERIFICATION_FAILURE_PREFIX + "certificate is not valid for %s: %s".formatted(host, rootMessage))
                 : Optional.empty();
     }
 
@@ -93,7 +93,7 @@ public final class TlsFailures {
     private static Optional<String> findRejectionAlert(List<Throwable> causes) {
         return causes.stream()
                 .filter(SSLException.class::isInstance)
-                .map(cause -> REFUSED_CLIENT.matcher(String.valueOf(cause.getMessage())))
+                .map(cause -> CLIENT_REJECTED_ALERT.matcher(String.valueOf(cause.getMessage())))
                 .filter(Matcher::find)
                 .map(found -> found.group(1))
                 .findFirst();

@@ -38,12 +38,12 @@ import javax.net.ssl.SSLContext;
 /// Each request looks whether the certificates' files have changed, so a change needs no restart. It is
 /// thread-safe.
 public final class WebClient implements AutoCloseable {
-    private static final int PROXY_WANTS_LOGIN = 407;
+    private static final int PROXY_AUTHENTICATION_REQUIRED = 407;
     private static final String TUNNEL_REFUSED = "Tunnel failed, got: ";
 
-    private final OutboundSettings outside;
+    private final OutboundSettings settings;
     private final Proxies proxies;
-    private final Duration connecting;
+    private final Duration connectTimeout;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Map<ClientKey, CachedClient> clients = new HashMap<>();
 
@@ -63,11 +63,11 @@ public final class WebClient implements AutoCloseable {
 
     private record CachedClient(List<CertificateFile> system, RegistryCertificates ofRegistry, HttpClient http) {}
 
-    /// @param connecting timeout for a connection and its handshake
-    public WebClient(OutboundSettings outside, Duration connecting) {
-        this.outside = outside;
-        this.proxies = outside.proxies();
-        this.connecting = connecting;
+    /// @param connectTimeout timeout for a connection and its handshake
+    public WebClient(OutboundSettings settings, Duration connectTimeout) {
+        this.settings = settings;
+        this.proxies = settings.proxies();
+        this.connectTimeout = connectTimeout;
     }
 
     public Proxies proxies() {
@@ -80,7 +80,7 @@ public final class WebClient implements AutoCloseable {
     }
 
     private Path certificateDirectory(URI registry) {
-        return RegistryCertificates.directory(outside.certificates(), registry);
+        return RegistryCertificates.directory(settings.certificates(), registry);
     }
 
     /// @param isStalled asked each second until the answer begins
@@ -99,7 +99,7 @@ public final class WebClient implements AutoCloseable {
         } catch (ExecutionException failed) {
             throw translateFailure(Objects.requireNonNullElse(failed.getCause(), failed), request.uri(), trust);
         }
-        if (proxy.isPresent() && response.statusCode() == PROXY_WANTS_LOGIN) {
+        if (proxy.isPresent() && response.statusCode() == PROXY_AUTHENTICATION_REQUIRED) {
             // A refused tunnel has no body.
             if (response.body() != null) {
                 response.body().close();
@@ -152,15 +152,15 @@ public final class WebClient implements AutoCloseable {
     }
 
     private static IOException translateProxyFailure(IOException failure, ProxyServer proxy) {
-        String said = String.valueOf(failure.getMessage());
-        if (said.equals(TUNNEL_REFUSED + 401)) {
+        String message = String.valueOf(failure.getMessage());
+        if (message.equals(TUNNEL_REFUSED + 401)) {
             // Some proxies answer a wrong password so.
             return proxyAuthenticationFailure(proxy);
         }
-        if (said.startsWith(TUNNEL_REFUSED)) {
+        if (message.startsWith(TUNNEL_REFUSED)) {
             return new IOException(
                     "the proxy %s responded with status %s; if this host needs no proxy, add it to NO_PROXY"
-                            .formatted(proxy, said.substring(TUNNEL_REFUSED.length())),
+                            .formatted(proxy, message.substring(TUNNEL_REFUSED.length())),
                     failure);
         }
         boolean isUnknown = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
@@ -186,7 +186,7 @@ public final class WebClient implements AutoCloseable {
         Optional<Path> directory = trust.registry().map(this::certificateDirectory);
         RegistryCertificates ofRegistry =
                 directory.isEmpty() ? RegistryCertificates.NONE : RegistryCertificates.scan(directory.get());
-        List<CertificateFile> system = trust.isChecked() ? outside.systemCas().files() : List.of();
+        List<CertificateFile> system = trust.isChecked() ? settings.systemCas().files() : List.of();
         var route = new ClientKey(
                 proxy, ofRegistry.equals(RegistryCertificates.NONE) ? Optional.empty() : directory, trust.isChecked());
         synchronized (clients) {
@@ -202,12 +202,13 @@ public final class WebClient implements AutoCloseable {
         }
     }
 
-    /// A client for a library that sends its own requests, with the same proxy and authorities. The caller closes it.
+    /// A client for a library that sends its own requests, with the same proxy and authorities. The caller closes
+    /// it.
     ///
-    /// @param more authorities beside this host's
-    public HttpClient clientFor(URI server, List<X509Certificate> more) throws IOException {
-        Set<X509Certificate> roots = new LinkedHashSet<>(more);
-        for (CertificateFile file : outside.systemCas().files()) {
+    /// @param additionalCas authorities beside this host's
+    public HttpClient clientFor(URI server, List<X509Certificate> additionalCas) throws IOException {
+        Set<X509Certificate> roots = new LinkedHashSet<>(additionalCas);
+        for (CertificateFile file : settings.systemCas().files()) {
             roots.addAll(file.readCaCertificates());
         }
         return build(
@@ -237,7 +238,7 @@ public final class WebClient implements AutoCloseable {
         }
         return HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(connecting)
+                .connectTimeout(connectTimeout)
                 .proxy(route.proxy()
                         .map(proxy -> ProxySelector.of(InetSocketAddress.createUnresolved(proxy.host(), proxy.port())))
                         .orElse(HttpClient.Builder.NO_PROXY))

@@ -21,7 +21,7 @@ import java.util.Optional;
 public final class Webhooks {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     /// These statuses say nothing about the message.
-    private static final List<Integer> BUSY = List.of(429, 502, 503, 504);
+    private static final List<Integer> TRANSIENT_STATUSES = List.of(429, 502, 503, 504);
 
     private Webhooks() {}
 
@@ -42,7 +42,7 @@ public final class Webhooks {
                     request, WebClient.Trust.SYSTEM, HttpResponse.BodyHandlers.ofInputStream(), () -> false);
             response.body().close();
             int status = response.statusCode();
-            var failure = new Failure("%s responds with status %d".formatted(host, status), !BUSY.contains(status));
+            var failure = new Failure("%s responds with status %d".formatted(host, status), !TRANSIENT_STATUSES.contains(status));
             return status / 100 == 2 ? Optional.empty() : Optional.of(failure);
         } catch (HttpTimeoutException _) {
             return unreachableFailure("%s does not respond within %d s".formatted(host, TIMEOUT.toSeconds()));

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /// @param algorithm `sha256`, `sha384` or `sha512`
 /// @param hex lower case, with the algorithm's length
 public record Digest(String algorithm, String hex) {
-    private static final Pattern SHAPE =
+    private static final Pattern DIGEST_SYNTAX =
             Pattern.compile("[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]+");
     private static final Pattern LOWER_HEX = Pattern.compile("[0-9a-f]+");
 
@@ -23,7 +23,7 @@ public record Digest(String algorithm, String hex) {
     ///
     /// @throws InvalidReferenceException with docker's message if it is invalid
     public static Digest parse(String text) throws InvalidReferenceException {
-        if (!SHAPE.matcher(text).matches()) {
+        if (!DIGEST_SYNTAX.matcher(text).matches()) {
             throw new InvalidReferenceException("invalid checksum digest format");
         }
         int colon = text.indexOf(':');

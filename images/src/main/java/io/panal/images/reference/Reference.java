@@ -18,7 +18,7 @@ public record Reference(String domain, String path, Optional<String> tag, Option
     public static final String DEFAULT_DOMAIN = ImageNames.DEFAULT_DOMAIN;
 
     public static final String DEFAULT_HOST = "registry-1.docker.io";
-    private static final int LONGEST_PATH = 255;
+    private static final int PATH_LENGTH_MAX = 255;
 
     private static final String DOMAIN_PART = "(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9])";
     private static final String DOMAIN =
@@ -29,7 +29,7 @@ public record Reference(String domain, String path, Optional<String> tag, Option
     private static final String DIGEST = "[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,}";
     private static final Pattern REFERENCE = Pattern.compile(
             "(?<domain>" + DOMAIN + ")/(?<path>" + PATH + ")(?::(?<tag>" + TAG + "))?(?:@(?<digest>" + DIGEST + "))?");
-    private static final Pattern IDENTIFIER = Pattern.compile("[a-f0-9]{64}");
+    private static final Pattern IMAGE_ID = Pattern.compile("[a-f0-9]{64}");
     private static final Pattern WHOLE_PATH = Pattern.compile(PATH);
     private static final Pattern WHOLE_TAG = Pattern.compile(TAG);
 
@@ -37,7 +37,7 @@ public record Reference(String domain, String path, Optional<String> tag, Option
     ///
     /// @throws InvalidReferenceException with docker's message if it is invalid
     public static Reference parse(String text) throws InvalidReferenceException {
-        if (IDENTIFIER.matcher(text).matches()) {
+        if (IMAGE_ID.matcher(text).matches()) {
             throw new InvalidReferenceException(
                     "invalid repository name (%s), cannot specify 64-byte hexadecimal strings".formatted(text));
         }
@@ -55,7 +55,7 @@ public record Reference(String domain, String path, Optional<String> tag, Option
 
     private static Reference of(Matcher matcher) throws InvalidReferenceException {
         String path = matcher.group("path");
-        if (path.length() > LONGEST_PATH) {
+        if (path.length() > PATH_LENGTH_MAX) {
             throw new InvalidReferenceException("repository name must not be more than 255 characters");
         }
         String digest = matcher.group("digest");
@@ -68,7 +68,7 @@ public record Reference(String domain, String path, Optional<String> tag, Option
 
     /// Whether the text is a valid path of a repository, by the distribution specification.
     public static boolean isPath(String text) {
-        return text.length() <= LONGEST_PATH && WHOLE_PATH.matcher(text).matches();
+        return text.length() <= PATH_LENGTH_MAX && WHOLE_PATH.matcher(text).matches();
     }
 
     /// Whether the text is a tag.

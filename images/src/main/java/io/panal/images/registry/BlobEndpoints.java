@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 
 /// The HTTP interface for blobs: uploads in one or several requests, downloads, and mounts from other repositories.
 final class BlobEndpoints {
-    private static final Pattern SENT_RANGE = Pattern.compile("(?:bytes[ =])?([0-9]{1,18})-([0-9]{1,18})(?:/.*)?");
-    private static final Pattern ASKED_RANGE = Pattern.compile("bytes=([0-9]{0,18})-([0-9]{0,18})");
+    private static final Pattern CONTENT_RANGE_HEADER = Pattern.compile("(?:bytes[ =])?([0-9]{1,18})-([0-9]{1,18})(?:/.*)?");
+    private static final Pattern RANGE_HEADER = Pattern.compile("bytes=([0-9]{0,18})-([0-9]{0,18})");
 
     private final RegistryStorage storage;
 
@@ -62,7 +62,7 @@ final class BlobEndpoints {
         if (range.isEmpty()) {
             return -1;
         }
-        Matcher match = SENT_RANGE.matcher(range);
+        Matcher match = CONTENT_RANGE_HEADER.matcher(range);
         if (!match.matches()) {
             throw new RegistryFailure(RegistryFailure.Code.BLOB_UPLOAD_INVALID, range);
         }
@@ -81,15 +81,15 @@ final class BlobEndpoints {
                 "bytes",
                 "Cache-Control",
                 "max-age=31536000");
-        Matcher asked = ASKED_RANGE.matcher(exchange.header("Range"));
-        if (!asked.matches() || (asked.group(1).isEmpty() && asked.group(2).isEmpty())) {
+        Matcher requestedRange = RANGE_HEADER.matcher(exchange.header("Range"));
+        if (!requestedRange.matches() || (requestedRange.group(1).isEmpty() && requestedRange.group(2).isEmpty())) {
             exchange.respondWithFile(200, headers, file, 0, size);
             return;
         }
-        boolean isTail = asked.group(1).isEmpty();
-        long from = isTail ? Math.max(0, size - Long.parseLong(asked.group(2))) : Long.parseLong(asked.group(1));
-        boolean isOpen = isTail || asked.group(2).isEmpty();
-        long last = isOpen ? size - 1 : Math.min(size - 1, Long.parseLong(asked.group(2)));
+        boolean isTail = requestedRange.group(1).isEmpty();
+        long from = isTail ? Math.max(0, size - Long.parseLong(requestedRange.group(2))) : Long.parseLong(requestedRange.group(1));
+        boolean isOpen = isTail || requestedRange.group(2).isEmpty();
+        long last = isOpen ? size - 1 : Math.min(size - 1, Long.parseLong(requestedRange.group(2)));
         if (from > last) {
             throw new RegistryFailure(RegistryFailure.Code.RANGE_INVALID, exchange.header("Range"));
         }

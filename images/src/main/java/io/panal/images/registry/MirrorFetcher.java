@@ -19,32 +19,32 @@ import java.util.concurrent.TimeoutException;
 final class MirrorFetcher implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MirrorFetcher.class.getName());
     /// Clients wait at least 30 s for the beginning of an answer.
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration REQUEST_WAIT_MAX = Duration.ofSeconds(20);
     /// The limit for one image, however slowly it arrives.
-    private static final Duration TOTAL_TIMEOUT = Duration.ofHours(1);
+    private static final Duration DOWNLOAD_TIMEOUT = Duration.ofHours(1);
 
-    private static final int MOST_AT_ONCE = 20;
+    private static final int CONCURRENT_DOWNLOADS_MAX = 20;
 
     private final RegistryStorage storage;
     private final Upstream upstream;
-    private final Duration longest;
-    private final Map<String, Future<?>> coming = new ConcurrentHashMap<>();
+    private final Duration downloadTimeout;
+    private final Map<String, Future<?>> activeDownloads = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("mirror-", 0).factory());
-    private volatile String registry = "";
+    private volatile String registryAddress = "";
 
     MirrorFetcher(RegistryStorage storage, Upstream upstream) {
-        this(storage, upstream, TOTAL_TIMEOUT);
+        this(storage, upstream, DOWNLOAD_TIMEOUT);
     }
 
-    MirrorFetcher(RegistryStorage storage, Upstream upstream, Duration longest) {
-        this.longest = longest;
+    MirrorFetcher(RegistryStorage storage, Upstream upstream, Duration downloadTimeout) {
+        this.downloadTimeout = downloadTimeout;
         this.storage = storage;
         this.upstream = upstream;
     }
 
     void setRegistryAddress(InetSocketAddress address) {
-        registry = address.getAddress().getHostAddress() + ":" + address.getPort();
+        registryAddress = address.getAddress().getHostAddress() + ":" + address.getPort();
     }
 
     /// Waits until the tag is up to date with the upstream, if possible.
@@ -56,17 +56,17 @@ final class MirrorFetcher implements AutoCloseable {
             return;
         }
         String key = path + ":" + tag;
-        if (coming.size() >= MOST_AT_ONCE && !coming.containsKey(key)) {
+        if (activeDownloads.size() >= CONCURRENT_DOWNLOADS_MAX && !activeDownloads.containsKey(key)) {
             throw new RegistryFailure(
                     RegistryFailure.Code.TOOMANYREQUESTS,
-                    "%d images are being fetched: try again".formatted(MOST_AT_ONCE));
+                    "%d images are being fetched: try again".formatted(CONCURRENT_DOWNLOADS_MAX));
         }
-        Future<?> arrival = coming.computeIfAbsent(key, _ -> threads.submit(() -> fetchWithTimeout(path, tag)));
+        Future<?> download = activeDownloads.computeIfAbsent(key, _ -> threads.submit(() -> fetchWithTimeout(path, tag)));
         long seconds = preference.matches("wait=\\d")
                 ? Long.parseLong(preference.substring("wait=".length()))
-                : TIMEOUT.toSeconds();
+                : REQUEST_WAIT_MAX.toSeconds();
         try {
-            arrival.get(seconds, TimeUnit.SECONDS);
+            download.get(seconds, TimeUnit.SECONDS);
         } catch (TimeoutException _) {
             throw new RegistryFailure(RegistryFailure.Code.TOOMANYREQUESTS, key + " is being fetched: try again");
         } catch (ExecutionException failed) {
@@ -77,22 +77,22 @@ final class MirrorFetcher implements AutoCloseable {
     }
 
     private void fetchWithTimeout(String path, String tag) {
-        Future<?> errand = threads.submit(() -> {
-            upstream.fetchInto(registry, path, tag, isStored(path, tag));
+        Future<?> download = threads.submit(() -> {
+            upstream.fetchInto(registryAddress, path, tag, isStored(path, tag));
             return path;
         });
         try {
-            errand.get(longest.toMillis(), TimeUnit.MILLISECONDS);
+            download.get(downloadTimeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
             logFetchFailure(path, tag, String.valueOf(failed.getCause()));
         } catch (TimeoutException _) {
-            logFetchFailure(path, tag, "it did not arrive within %d s".formatted(longest.toSeconds()));
+            logFetchFailure(path, tag, "it did not arrive within %d s".formatted(downloadTimeout.toSeconds()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
-            errand.cancel(true);
+            download.cancel(true);
             // Also if nobody waits any more: otherwise strangers could fill the map with names.
-            coming.remove(path + ":" + tag);
+            activeDownloads.remove(path + ":" + tag);
         }
     }
 

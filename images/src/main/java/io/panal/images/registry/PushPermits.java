@@ -17,28 +17,28 @@ final class PushPermits {
     private static final String SCHEME = "Bearer ";
 
     /// The open permits, by the value of the header `Authorization`.
-    private final Map<String, Permit> open = new ConcurrentHashMap<>();
+    private final Map<String, Permit> openPermits = new ConcurrentHashMap<>();
 
     private record Permit(OwnRegistry.Push push, Instant end) {}
 
     /// @return the secret
     String issue(OwnRegistry.Push push) {
         Instant now = Instant.now();
-        open.values().removeIf(permit -> now.isAfter(permit.end()));
+        openPermits.values().removeIf(permit -> now.isAfter(permit.end()));
         String secret = UUID.randomUUID().toString();
-        open.put(SCHEME + secret, new Permit(push, now.plus(VALIDITY)));
+        openPermits.put(SCHEME + secret, new Permit(push, now.plus(VALIDITY)));
         return secret;
     }
 
     /// Whether a push may be in progress.
     boolean isAnyOpen() {
         Instant now = Instant.now();
-        return open.values().stream().anyMatch(permit -> !now.isAfter(permit.end()));
+        return openPermits.values().stream().anyMatch(permit -> !now.isAfter(permit.end()));
     }
 
     /// The push to which a request that changes a repository belongs. No push deletes content.
     OwnRegistry.Push require(RegistryExchange exchange, String name) throws RegistryFailure {
-        Permit permit = open.get(exchange.header("Authorization"));
+        Permit permit = openPermits.get(exchange.header("Authorization"));
         if (permit == null
                 || Instant.now().isAfter(permit.end())
                 || !permit.push().path().equals(name)
@@ -53,7 +53,7 @@ final class PushPermits {
         OwnRegistry.Push push = require(exchange, name);
         boolean isAllowed = push.manifests().contains(digest.toString())
                 && (selector.equals(digest.toString())
-                        || (selector.equals(push.tag()) && open.remove(exchange.header("Authorization")) != null));
+                        || (selector.equals(push.tag()) && openPermits.remove(exchange.header("Authorization")) != null));
         if (!isAllowed) {
             throw new RegistryFailure(RegistryFailure.Code.DENIED, name + ":" + selector);
         }

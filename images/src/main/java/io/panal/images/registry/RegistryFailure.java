@@ -28,11 +28,11 @@ final class RegistryFailure extends Exception {
         NOT_FOUND(404, "no such path");
 
         final int status;
-        final String words;
+        final String description;
 
-        Code(int status, String words) {
+        Code(int status, String description) {
             this.status = status;
-            this.words = words;
+            this.description = description;
         }
     }
 
@@ -40,7 +40,7 @@ final class RegistryFailure extends Exception {
     private final String detail;
 
     RegistryFailure(Code code, String detail) {
-        super(code.words + ": " + detail);
+        super(code.description + ": " + detail);
         this.code = code;
         this.detail = detail;
     }

@@ -28,19 +28,19 @@ final class RegistryRoutes implements Handler {
     private static final String JSON = "application/json";
 
     /// With any other name, a web page could read the registry by making its own name mean this address.
-    private static final Pattern OWN_HOST = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:[0-9]+)?");
+    private static final Pattern ALLOWED_HOST_HEADER = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:[0-9]+)?");
 
     private final RegistryStorage storage;
     private final BlobEndpoints blobs;
-    private final MirrorFetcher arrivals;
+    private final MirrorFetcher mirrorFetcher;
     private final List<Route> routes;
     private final Optional<PushPermits> permits;
 
     /// @param permits empty if everybody may write
-    RegistryRoutes(RegistryStorage storage, MirrorFetcher arrivals, Optional<PushPermits> permits) {
+    RegistryRoutes(RegistryStorage storage, MirrorFetcher mirrorFetcher, Optional<PushPermits> permits) {
         this.permits = permits;
         this.storage = storage;
-        this.arrivals = arrivals;
+        this.mirrorFetcher = mirrorFetcher;
         this.blobs = new BlobEndpoints(storage);
         // The first match counts. Repository names may contain any of these words, so longer endings come first.
         this.routes = List.of(
@@ -73,7 +73,7 @@ final class RegistryRoutes implements Handler {
         try {
             route(exchange);
         } catch (RegistryFailure failure) {
-            respond(exchange, failure.code().status, failure.code().name(), failure.code().words, failure.detail());
+            respond(exchange, failure.code().status, failure.code().name(), failure.code().description, failure.detail());
         } catch (ClientGoneException | HttpRefusal | InterruptedIOException ofTheServer) {
             throw ofTheServer;
         } catch (ClosedByInterruptException _) {
@@ -92,7 +92,7 @@ final class RegistryRoutes implements Handler {
     }
 
     private void route(RegistryExchange exchange) throws IOException, RegistryFailure {
-        if (permits.isPresent() && !OWN_HOST.matcher(exchange.header("Host")).matches()) {
+        if (permits.isPresent() && !ALLOWED_HOST_HEADER.matcher(exchange.header("Host")).matches()) {
             throw new HttpRefusal(403, "call this registry by its address, or as localhost");
         }
         for (Route route : routes) {
@@ -136,7 +136,7 @@ final class RegistryRoutes implements Handler {
         switch (exchange.method()) {
             case "GET", "HEAD" -> {
                 if (Reference.isTag(selector)) {
-                    arrivals.await(name, selector, exchange.header("Prefer"));
+                    mirrorFetcher.await(name, selector, exchange.header("Prefer"));
                 }
                 Manifest manifest = storage.manifest(name, selector);
                 String digest = selector.contains(":")
@@ -248,31 +248,31 @@ final class RegistryRoutes implements Handler {
                 "annotations", manifest.descriptor().annotations());
     }
 
-    private static void respondWithPage(RegistryExchange exchange, Map<String, Object> frame, String field, List<String> all)
+    private static void respondWithPage(RegistryExchange exchange, Map<String, Object> otherFields, String field, List<String> all)
             throws IOException, RegistryFailure {
         String last = exchange.parameter("last");
         List<String> after =
                 all.stream().filter(name -> name.compareTo(last) > 0).toList();
         int size = pageSize(exchange, after.size());
-        List<String> shown = after.subList(0, size);
+        List<String> pageNames = after.subList(0, size);
         Map<String, String> headers = new HashMap<>(Map.of("Content-Type", JSON));
         if (size < after.size() && size > 0) {
-            headers.put("Link", "<%s?last=%s&n=%d>; rel=\"next\"".formatted(exchange.path(), shown.getLast(), size));
+            headers.put("Link", "<%s?last=%s&n=%d>; rel=\"next\"".formatted(exchange.path(), pageNames.getLast(), size));
         }
-        Map<String, Object> body = new HashMap<>(frame);
-        body.put(field, shown);
+        Map<String, Object> body = new HashMap<>(otherFields);
+        body.put(field, pageNames);
         exchange.respond(200, headers, JsonMapper.shared().writeValueAsBytes(body));
     }
 
     private static int pageSize(RegistryExchange exchange, int available) throws RegistryFailure {
-        String asked = exchange.parameter("n");
-        if (asked.isEmpty()) {
+        String requestedSize = exchange.parameter("n");
+        if (requestedSize.isEmpty()) {
             return available;
         }
-        if (!asked.matches("[0-9]{1,9}")) {
-            throw new RegistryFailure(RegistryFailure.Code.PAGINATION_NUMBER_INVALID, asked);
+        if (!requestedSize.matches("[0-9]{1,9}")) {
+            throw new RegistryFailure(RegistryFailure.Code.PAGINATION_NUMBER_INVALID, requestedSize);
         }
-        return Math.min(available, Integer.parseInt(asked));
+        return Math.min(available, Integer.parseInt(requestedSize));
     }
 
     private static void requireMethod(RegistryExchange exchange, String... methods) throws RegistryFailure {

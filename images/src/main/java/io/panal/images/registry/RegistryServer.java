@@ -20,7 +20,7 @@ public final class RegistryServer implements AutoCloseable {
 
     private final PushPermits permits = new PushPermits();
     private final RegistryStorage storage;
-    private final MirrorFetcher arrivals;
+    private final MirrorFetcher mirrorFetcher;
     private final HttpServer server;
     private final InetSocketAddress address;
 
@@ -28,8 +28,8 @@ public final class RegistryServer implements AutoCloseable {
             InetSocketAddress requested, RegistryStorage storage, Upstream upstream, boolean isRestricted)
             throws IOException {
         this.storage = storage;
-        arrivals = new MirrorFetcher(storage, upstream);
-        var routes = new RegistryRoutes(storage, arrivals, isRestricted ? Optional.of(permits) : Optional.empty());
+        mirrorFetcher = new MirrorFetcher(storage, upstream);
+        var routes = new RegistryRoutes(storage, mirrorFetcher, isRestricted ? Optional.of(permits) : Optional.empty());
         server = new HttpServer(routes, ClientLimits.standard(), HEADERS);
         try {
             address = server.listenTcp(requested);
@@ -37,7 +37,7 @@ public final class RegistryServer implements AutoCloseable {
             server.close();
             throw taken;
         }
-        arrivals.setRegistryAddress(address);
+        mirrorFetcher.setRegistryAddress(address);
     }
 
     /// Serves a directory, which is created if necessary. Use only one server for a directory.
@@ -100,7 +100,7 @@ public final class RegistryServer implements AutoCloseable {
     /// Ends at once. The next server for the directory can continue uploads.
     @Override
     public void close() {
-        arrivals.close();
+        mirrorFetcher.close();
         try {
             server.close();
         } catch (IOException impossible) {

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /// and `_manifests` by digest, `_tags` by name, `_referrers` by subject. `uploads/` and `drafts/` contain
 /// incomplete files. Parts of repository names never begin with an underscore, so they cannot collide with these.
 final class RegistryStorage {
-    private static final Duration UPLOAD_AGE = Duration.ofDays(7);
+    private static final Duration UPLOAD_AGE_MAX = Duration.ofDays(7);
 
     private final Path root;
     private final RegistryContent content;
@@ -51,7 +51,7 @@ final class RegistryStorage {
             Files.createDirectories(root.resolve(part));
         }
         RegistryStorage storage = new RegistryStorage(root, content);
-        storage.uploads.dropOlderThan(Instant.now().minus(UPLOAD_AGE));
+        storage.uploads.dropOlderThan(Instant.now().minus(UPLOAD_AGE_MAX));
         return storage;
     }
 
@@ -299,7 +299,7 @@ final class RegistryStorage {
     /// Deletes those of the manifests that nothing holds, all blobs without a manifest, and old uploads. No push
     /// may be in progress.
     List<String> collect(Set<String> digests) throws IOException {
-        uploads.dropOlderThan(Instant.now().minus(UPLOAD_AGE));
+        uploads.dropOlderThan(Instant.now().minus(UPLOAD_AGE_MAX));
         List<String> deleted = new ArrayList<>();
         for (String repository : repositoriesWith("/_blobs/")) {
             Set<String> used = new HashSet<>();

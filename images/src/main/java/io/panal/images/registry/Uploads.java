@@ -23,19 +23,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The hash is in memory, and is computed again from the file if it does not match the file's length.
 final class Uploads {
-    private static final int CHUNK = 64 << 10;
+    private static final int BUFFER_BYTES = 64 << 10;
     /// Uploads without new data for this time are deleted.
     private static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
 
     private final Path directory;
-    private final ConcurrentMap<String, Upload> open = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, Upload> openUploads = new ConcurrentHashMap<>();
 
     /// One upload. Its monitor protects the file and outlives it, so threads that waited for the monitor must check
     /// the file again.
     private static final class Upload {
         private final MessageDigest hash = Hashes.sha256();
         /// The number of bytes of the file that `hash` includes; negative after its result was read.
-        private long hashed;
+        private long hashedBytes;
         private volatile @Nullable Thread sender;
     }
 
@@ -64,7 +64,7 @@ final class Uploads {
     }
 
     private Upload interruptSender(String id) {
-        Upload upload = open.computeIfAbsent(id, _ -> new Upload());
+        Upload upload = openUploads.computeIfAbsent(id, _ -> new Upload());
         Thread before = upload.sender;
         if (before != null) {
             before.interrupt();
@@ -89,13 +89,13 @@ final class Uploads {
                             RegistryFailure.Code.BLOB_UPLOAD_INVALID,
                             "range begins at %d, not at %d".formatted(from, channel.size()));
                 }
-                byte[] chunk = new byte[CHUNK];
-                boolean isHashed = upload.hashed == channel.size();
+                byte[] chunk = new byte[BUFFER_BYTES];
+                boolean isHashed = upload.hashedBytes == channel.size();
                 for (int count; (count = body.read(chunk)) >= 0; ) {
                     write(id, channel, ByteBuffer.wrap(chunk, 0, count));
                     if (isHashed) {
                         upload.hash.update(chunk, 0, count);
-                        upload.hashed += count;
+                        upload.hashedBytes += count;
                     }
                 }
                 return channel.size();
@@ -115,7 +115,7 @@ final class Uploads {
             throw interrupted;
         } catch (IOException refused) {
             Files.deleteIfExists(file(id));
-            open.remove(id);
+            openUploads.remove(id);
             throw refused;
         }
     }
@@ -131,13 +131,13 @@ final class Uploads {
     /// @throws RegistryFailure if the content does not match the digest; the upload is deleted
     void finish(String id, Digest digest, Publication publication) throws IOException, RegistryFailure {
         requireUploadFile(id);
-        Upload upload = open.computeIfAbsent(id, _ -> new Upload());
+        Upload upload = openUploads.computeIfAbsent(id, _ -> new Upload());
         synchronized (upload) {
             Path file = requireUploadFile(id);
             boolean isKnown =
-                    upload.hashed == Files.size(file) && digest.algorithm().equals("sha256");
+                    upload.hashedBytes == Files.size(file) && digest.algorithm().equals("sha256");
             byte[] hash = isKnown ? upload.hash.digest() : hash(file, digest.hasher());
-            upload.hashed = -1;
+            upload.hashedBytes = -1;
             if (!digest.matches(hash)) {
                 drop(id);
                 throw new RegistryFailure(RegistryFailure.Code.DIGEST_INVALID, digest.toString());
@@ -146,12 +146,12 @@ final class Uploads {
                 channel.force(true);
             }
             publication.publish(file);
-            open.remove(id);
+            openUploads.remove(id);
         }
     }
 
     private static byte[] hash(Path file, MessageDigest hash) throws IOException {
-        byte[] chunk = new byte[CHUNK];
+        byte[] chunk = new byte[BUFFER_BYTES];
         try (InputStream bytes = Files.newInputStream(file)) {
             for (int count; (count = bytes.read(chunk)) >= 0; ) {
                 hash.update(chunk, 0, count);
@@ -166,7 +166,7 @@ final class Uploads {
         Upload upload = interruptSender(id);
         synchronized (upload) {
             Files.deleteIfExists(file(id));
-            open.remove(id);
+            openUploads.remove(id);
         }
     }
 
@@ -200,7 +200,7 @@ final class Uploads {
 
     private Path requireUploadFile(String id) throws IOException, RegistryFailure {
         if (!id.matches("[0-9a-f-]{36}") || !isUnfinished(file(id))) {
-            open.remove(id);
+            openUploads.remove(id);
             throw new RegistryFailure(RegistryFailure.Code.BLOB_UPLOAD_UNKNOWN, id);
         }
         return file(id);

@@ -14,16 +14,16 @@ import java.util.function.LongConsumer;
 
 /// Copies one blob from its origin to a sink, and continues after a broken connection.
 final class BlobDownload {
-    private static final int CHUNK = 128 << 10;
+    private static final int BUFFER_BYTES = 128 << 10;
 
     private final Origin origin;
     private final Descriptor blob;
-    private final LongConsumer received;
+    private final LongConsumer progressListener;
 
-    BlobDownload(Origin origin, Descriptor blob, LongConsumer received) {
+    BlobDownload(Origin origin, Descriptor blob, LongConsumer progressListener) {
         this.origin = origin;
         this.blob = blob;
-        this.received = received;
+        this.progressListener = progressListener;
     }
 
     /// A failure of the sink ends the copy. After a failure of the origin, the origin decides whether to try again.
@@ -64,7 +64,7 @@ final class BlobDownload {
             return;
         }
         try (InputStream body = open(offset)) {
-            byte[] chunk = new byte[Math.clamp(blob.size(), 1, CHUNK)];
+            byte[] chunk = new byte[Math.clamp(blob.size(), 1, BUFFER_BYTES)];
             for (int count; (count = read(body, chunk)) >= 0; ) {
                 if (offset + count > blob.size()) {
                     writer.reset();
@@ -72,7 +72,7 @@ final class BlobDownload {
                 }
                 writer.write(ByteBuffer.wrap(chunk, 0, count));
                 offset += count;
-                received.accept(offset);
+                progressListener.accept(offset);
             }
         }
         if (offset < blob.size()) {

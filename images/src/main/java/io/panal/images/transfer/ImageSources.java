@@ -22,8 +22,8 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
     /// How long to wait for a mirror that is fetching.
     private static final Duration FETCH_TIMEOUT = Duration.ofMinutes(15);
     /// How often to ask a mirror that refuses at once.
-    private static final int ASKED_AGAIN = 15;
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final int RATE_LIMITED_ATTEMPTS_MAX = 15;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
     ImageSources(RegistryClient client, Puller.Order order) {
         this(client, order, _ -> {});
@@ -35,15 +35,15 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
     }
 
     /// The result from the first source that has the image. If none has it, the registry's own error.
-    <T> T tryInOrder(RepositoryOperation<T> use) throws IOException {
+    <T> T tryInOrder(RepositoryOperation<T> operation) throws IOException {
         for (Repository mirror : client.mirrors(order.name())) {
             try {
-                return retryWhileBusy(mirror, use);
-            } catch (RegistryException passed) {
-                logSkippedMirror(mirror, passed);
+                return retryWhileBusy(mirror, operation);
+            } catch (RegistryException failure) {
+                logSkippedMirror(mirror, failure);
             }
         }
-        return use.apply(client.repository(order.name(), order.credentials(), Access.PULL));
+        return operation.apply(client.repository(order.name(), order.credentials(), Access.PULL));
     }
 
     /// The first mirror that has the image, or the registry, whether it has it or not.
@@ -53,8 +53,8 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
                 Manifest _ = retryWhileBusy(
                         mirror, repository -> repository.manifest(order.name().selector()));
                 return mirror;
-            } catch (RegistryException passed) {
-                logSkippedMirror(mirror, passed);
+            } catch (RegistryException failure) {
+                logSkippedMirror(mirror, failure);
             }
         }
         return client.repository(order.name(), order.credentials(), Access.PULL);
@@ -67,17 +67,17 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
                         .formatted(order.name(), mirror.name().domain(), reason.getMessage()));
     }
 
-    private <T> T retryWhileBusy(Repository mirror, RepositoryOperation<T> use) throws IOException {
-        long began = System.nanoTime();
+    private <T> T retryWhileBusy(Repository mirror, RepositoryOperation<T> operation) throws IOException {
+        long startNanos = System.nanoTime();
         for (int refusals = 0; ; ) {
-            long asked = System.nanoTime();
+            long attemptStartNanos = System.nanoTime();
             try {
-                return use.apply(mirror);
+                return operation.apply(mirror);
             } catch (RegistryException busy) {
-                boolean isFetching = System.nanoTime() - asked > HOLD_THRESHOLD.toNanos();
-                var waited = Duration.ofNanos(System.nanoTime() - began);
+                boolean isFetching = System.nanoTime() - attemptStartNanos > HOLD_THRESHOLD.toNanos();
+                var waited = Duration.ofNanos(System.nanoTime() - startNanos);
                 refusals += isFetching ? 0 : 1;
-                if (!busy.isRateLimited() || refusals == ASKED_AGAIN || waited.compareTo(FETCH_TIMEOUT) > 0) {
+                if (!busy.isRateLimited() || refusals == RATE_LIMITED_ATTEMPTS_MAX || waited.compareTo(FETCH_TIMEOUT) > 0) {
                     throw busy;
                 }
                 if (isFetching) {
@@ -86,7 +86,7 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
                             "Waiting for the mirror to fetch or make this image (%d s)".formatted(waited.toSeconds())));
                 }
             }
-            RetryDelays.sleep(PAUSE);
+            RetryDelays.sleep(RETRY_DELAY);
         }
     }
 }

@@ -44,7 +44,7 @@ public final class Parallel {
 
     private static IOException unwrapCause(ExecutionException failure) {
         return switch (failure.getCause()) {
-            case IOException told -> told;
+            case IOException ioFailure -> ioFailure;
             case RuntimeException bug -> throw bug;
             case Error bug -> throw bug;
             case null, default -> throw new IllegalStateException("a job threw an unexpected exception", failure);

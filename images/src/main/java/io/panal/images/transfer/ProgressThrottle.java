@@ -5,13 +5,13 @@ import java.util.function.Consumer;
 
 /// Limits how often a layer's progress is reported.
 final class ProgressThrottle {
-    private static final long PAUSE = Duration.ofMillis(100).toNanos();
+    private static final long INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
     private final Consumer<PullProgress> progress;
     private final String layer;
     private final String status;
     private final long total;
-    private long told = System.nanoTime() - PAUSE;
+    private long lastReportNanos = System.nanoTime() - INTERVAL_NANOS;
 
     ProgressThrottle(Consumer<PullProgress> progress, String layer, String status, long total) {
         this.progress = progress;
@@ -20,11 +20,11 @@ final class ProgressThrottle {
         this.total = total;
     }
 
-    void onProgress(long current) {
+    void onProgress(long transferredBytes) {
         long now = System.nanoTime();
-        if (now - told >= PAUSE) {
-            told = now;
-            progress.accept(PullProgress.step(layer, status, current, total));
+        if (now - lastReportNanos >= INTERVAL_NANOS) {
+            lastReportNanos = now;
+            progress.accept(PullProgress.step(layer, status, transferredBytes, total));
         }
     }
 }

@@ -13,7 +13,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// @param amount the progress; empty if docker sends an empty `progressDetail` or none
 /// @param isStep whether the line is about one layer, which always has a `progressDetail`
 public record PullProgress(Optional<String> id, String status, Optional<Amount> amount, boolean isStep) {
-    private static final int BAR = 50;
+    private static final int BAR_WIDTH = 50;
 
     /// @param current bytes so far
     /// @param total bytes in all; zero if unknown
@@ -65,8 +65,8 @@ public record PullProgress(Optional<String> id, String status, Optional<Amount> 
         if (amount.total <= 0) {
             return "%8s".formatted(formatSize(amount.current));
         }
-        int filled = (int) Math.min(BAR, amount.current * BAR / amount.total);
-        String arrow = "=".repeat(filled) + ">" + " ".repeat(BAR - filled);
+        int filled = (int) Math.min(BAR_WIDTH, amount.current * BAR_WIDTH / amount.total);
+        String arrow = "=".repeat(filled) + ">" + " ".repeat(BAR_WIDTH - filled);
         String numbers = amount.current > amount.total
                 ? "%8s".formatted(formatSize(amount.current))
                 : "%8s/%s".formatted(formatSize(amount.current), formatSize(amount.total));

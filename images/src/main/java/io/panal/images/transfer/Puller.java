@@ -27,13 +27,13 @@ import java.util.function.Consumer;
 /// cancel a pull.
 public final class Puller {
     private static final int LAYERS_AT_ONCE = 3;
-    private static final int CHUNK = 64 << 10;
+    private static final int BUFFER_BYTES = 64 << 10;
 
     private final RegistryClient client;
     private final ContentSink sink;
     private final Substitutes substitutes;
     /// The digests that are being written; no thread holds two.
-    private final Set<Digest> locked = new HashSet<>();
+    private final Set<Digest> lockedDigests = new HashSet<>();
 
     public Puller(RegistryClient client, ContentSink sink) {
         this(client, sink, Substitutes.NONE);
@@ -154,16 +154,16 @@ public final class Puller {
 
     /// Pulls as [#pull(Order, Consumer)] does, from another origin.
     public PulledImage pull(Order order, Origin origin, Consumer<PullProgress> progress) throws IOException {
-        Consumer<PullProgress> one = new SynchronizedProgress(progress)::accept;
+        Consumer<PullProgress> synchronizedProgress = new SynchronizedProgress(progress)::accept;
         try {
-            return new Pull(order, origin, one).run();
+            return new Pull(order, origin, synchronizedProgress).run();
         } catch (RegistryException failure) {
-            Optional<Substitutes.Substitute> found = findSubstitute(order, failure, one);
+            Optional<Substitutes.Substitute> found = findSubstitute(order, failure, synchronizedProgress);
             // An image that the user has loaded or pulled under this name must not give way to a stand-in.
             if (found.isPresent()
                     && sink.current(order.name).stream()
                             .allMatch(found.get().manifest().digest()::equals)) {
-                return installSubstitute(order, found.get(), one);
+                return installSubstitute(order, found.get(), synchronizedProgress);
             }
             throw failure.withPullPrefix(order.name);
         }
@@ -201,7 +201,7 @@ public final class Puller {
             }
             try (ContentSink.Writer writer = sink.open(part);
                     InputStream bytes = from.open(part.digest(), writer.offset())) {
-                byte[] chunk = new byte[CHUNK];
+                byte[] chunk = new byte[BUFFER_BYTES];
                 for (int count; (count = bytes.read(chunk)) >= 0; ) {
                     writer.write(ByteBuffer.wrap(chunk, 0, count));
                 }
@@ -363,10 +363,10 @@ public final class Puller {
 
     /// Locks a digest: two writers of one blob would write into the same file.
     private void lock(Digest digest) throws InterruptedIOException {
-        synchronized (locked) {
+        synchronized (lockedDigests) {
             try {
-                while (!locked.add(digest)) {
-                    locked.wait();
+                while (!lockedDigests.add(digest)) {
+                    lockedDigests.wait();
                 }
             } catch (InterruptedException _) {
                 throw Interrupts.failure("context canceled");
@@ -375,9 +375,9 @@ public final class Puller {
     }
 
     private void unlock(Digest digest) {
-        synchronized (locked) {
-            locked.remove(digest);
-            locked.notifyAll();
+        synchronized (lockedDigests) {
+            lockedDigests.remove(digest);
+            lockedDigests.notifyAll();
         }
     }
 

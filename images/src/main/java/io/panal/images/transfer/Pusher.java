@@ -61,18 +61,18 @@ public final class Pusher {
     private final class Push {
         private final Order order;
         private final Consumer<PullProgress> progress;
-        private final Manifest top;
+        private final Manifest rootManifest;
         private final String tag;
         private final Repository repository;
 
         Push(Order order, Consumer<PullProgress> progress) throws IOException {
             this.order = order;
             this.progress = progress;
-            this.top = read(order.target);
+            this.rootManifest = read(order.target);
             this.tag = order.name.tag().orElse("latest");
             List<String> manifests =
-                    new ArrayList<>(List.of(top.descriptor().digest().toString()));
-            if (top instanceof Manifest.Index index) {
+                    new ArrayList<>(List.of(rootManifest.descriptor().digest().toString()));
+            if (rootManifest instanceof Manifest.Index index) {
                 index.manifests().forEach(part -> manifests.add(part.digest().toString()));
             }
             RegistryCredentials credentials = client.credentials(
@@ -83,7 +83,7 @@ public final class Pusher {
         }
 
         Descriptor run() throws IOException {
-            Manifest sent = switch (top) {
+            Manifest sent = switch (rootManifest) {
                 case Manifest.Image image -> pushImageBlobs(image);
                 case Manifest.Index index -> pushIndexImages(index);
             };

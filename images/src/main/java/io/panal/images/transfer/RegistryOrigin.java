@@ -14,23 +14,23 @@ import org.jspecify.annotations.Nullable;
 
 /// An image in its registry or a mirror, which are contacted when something is first needed.
 final class RegistryOrigin implements Origin {
-    private static final int ATTEMPTS = 5;
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
+    private static final int ATTEMPTS_MAX = 5;
+    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
 
     private final ImageSources sources;
-    private final ReentrantLock asking = new ReentrantLock();
-    private @Nullable Repository known;
+    private final ReentrantLock repositoryLock = new ReentrantLock();
+    private @Nullable Repository chosenRepository;
 
     RegistryOrigin(ImageSources sources) {
         this.sources = sources;
     }
 
     private Repository repository() throws IOException {
-        try (var _ = HeldLock.lock(asking)) {
-            Repository repository = known;
+        try (var _ = HeldLock.lock(repositoryLock)) {
+            Repository repository = chosenRepository;
             if (repository == null) {
                 repository = sources.chooseRepository();
-                known = repository;
+                chosenRepository = repository;
             }
             return repository;
         }
@@ -61,8 +61,8 @@ final class RegistryOrigin implements Origin {
     public Optional<Duration> retryDelay(Descriptor blob, int failures, IOException reason) {
         boolean isFinal =
                 reason instanceof RegistryException refusal && refusal.kind() != RegistryException.Kind.UNREACHABLE;
-        return isFinal || failures >= ATTEMPTS
+        return isFinal || failures >= ATTEMPTS_MAX
                 ? Optional.empty()
-                : Optional.of(FIRST_PAUSE.multipliedBy(1L << (failures - 1)));
+                : Optional.of(INITIAL_BACKOFF.multipliedBy(1L << (failures - 1)));
     }
 }

@@ -9,12 +9,12 @@ import java.util.function.Consumer;
 /// Reports the steps of making a substitute, and repeats a long one: Testcontainers 2.0 cancels a pull after 30 s
 /// without a line that has a `progressDetail`.
 final class SubstituteBuildProgress implements AutoCloseable {
-    private static final Executor LATER =
+    private static final Executor REPEAT_EXECUTOR =
             CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS, Thread::startVirtualThread);
 
     private final String id;
     private final Consumer<PullProgress> progress;
-    private final long began = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private String step = "";
     private boolean isClosed;
 
@@ -26,7 +26,7 @@ final class SubstituteBuildProgress implements AutoCloseable {
 
     synchronized void beginStep(String next) {
         if (step.isEmpty()) {
-            LATER.execute(this::repeat);
+            REPEAT_EXECUTOR.execute(this::repeat);
         }
         step = next;
         report();
@@ -35,12 +35,12 @@ final class SubstituteBuildProgress implements AutoCloseable {
     private synchronized void repeat() {
         if (!isClosed) {
             report();
-            LATER.execute(this::repeat);
+            REPEAT_EXECUTOR.execute(this::repeat);
         }
     }
 
     private void report() {
-        long seconds = Duration.ofNanos(System.nanoTime() - began).toSeconds();
+        long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
         progress.accept(PullProgress.step(id, "Making the image from packages: %s (%d s)".formatted(step, seconds)));
     }
 

@@ -27,12 +27,12 @@ class FileNamesTest {
         "eda080, \ufffd",
         "2541, %A"
     })
-    void aNameKeepsItsBytesInEveryRoundTrip(String hex, String shown) throws IOException {
+    void aNameKeepsItsBytesInEveryRoundTrip(String hex, String displayName) throws IOException {
         byte[] name = HexFormat.of().parseHex(hex);
         String text = FileNames.text(name);
 
         assertThat(FileNames.bytes(text)).isEqualTo(name);
-        assertThat(FileNames.toDisplayName(text)).isEqualTo(shown);
+        assertThat(FileNames.toDisplayName(text)).isEqualTo(displayName);
         assertThat(FileNames.text(FileNames.path(text))).isEqualTo(text);
         assertThat(FileNames.text(FileNames.path("/" + text))).isEqualTo("/" + text);
         assertThat(tarRoundTrip(text)).isEqualTo(text);

@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TarTest {
-    private static final Instant AT = Instant.parse("2026-01-02T03:04:05Z");
-    private static final String LONG = "a/very/long/" + "name/".repeat(30) + "fiché";
+    private static final Instant MODIFIED_AT = Instant.parse("2026-01-02T03:04:05Z");
+    private static final String LONG_NAME = "a/very/long/" + "name/".repeat(30) + "fiché";
 
     private static final List<TarEntry> ENTRIES = List.of(
-            TarEntry.directory("dir/", 0755, TarEntry.Owner.ROOT, AT),
-            TarEntry.file("dir/file", 04711, new TarEntry.Owner(7, 3_000_000_000L), AT, 5),
-            TarEntry.file(LONG, 0644, TarEntry.Owner.ROOT, AT, 5),
-            TarEntry.symbolicLink("dir/link", TarEntry.Owner.ROOT, AT, "../" + LONG));
+            TarEntry.directory("dir/", 0755, TarEntry.Owner.ROOT, MODIFIED_AT),
+            TarEntry.file("dir/file", 04711, new TarEntry.Owner(7, 3_000_000_000L), MODIFIED_AT, 5),
+            TarEntry.file(LONG_NAME, 0644, TarEntry.Owner.ROOT, MODIFIED_AT, 5),
+            TarEntry.symbolicLink("dir/link", TarEntry.Owner.ROOT, MODIFIED_AT, "../" + LONG_NAME));
 
     private static byte[] writeSampleArchive() throws IOException {
         var bytes = new ByteArrayOutputStream();
@@ -59,7 +59,7 @@ class TarTest {
 
     @Test
     void capabilitiesOfAProgramMayHoldAnyBytes() throws IOException {
-        TarEntry program = TarEntry.file("bin/ping", 0755, TarEntry.Owner.ROOT, AT, 0)
+        TarEntry program = TarEntry.file("bin/ping", 0755, TarEntry.Owner.ROOT, MODIFIED_AT, 0)
                 .withCapabilities(FileNames.text(new byte[] {1, 0, 0, 2, 0, 32, '\n', '=', (byte) 0xff, 0}));
         var bytes = new ByteArrayOutputStream();
         var tar = new TarWriter(bytes);
@@ -76,8 +76,8 @@ class TarTest {
         var tar = new TarWriter(bytes);
         tar.add(file, new ByteArrayInputStream("hello".getBytes(UTF_8)));
         tar.finish();
-        byte[] whole = Arrays.copyOf(bytes.toByteArray(), TarReader.BLOCK + 5);
-        byte[] cut = Arrays.copyOf(whole, TarReader.BLOCK + 4);
+        byte[] whole = Arrays.copyOf(bytes.toByteArray(), TarReader.BLOCK_BYTES + 5);
+        byte[] cut = Arrays.copyOf(whole, TarReader.BLOCK_BYTES + 4);
 
         assertThat(read(new ByteArrayInputStream(whole))).containsExactly(file);
         assertThatThrownBy(() -> read(new ByteArrayInputStream(cut))).hasMessage("unexpected EOF");
@@ -97,11 +97,11 @@ class TarTest {
         Path tree = Files.createDirectory(directory.resolve("tree"));
 
         run(directory, "tar", "-xf", "ours.tar", "-C", "tree");
-        assertThat(tree.resolve(LONG)).hasContent("hello");
-        assertThat(Files.readSymbolicLink(tree.resolve("dir/link"))).hasToString("../" + LONG);
-        Files.setLastModifiedTime(tree.resolve("dir"), FileTime.from(AT));
+        assertThat(tree.resolve(LONG_NAME)).hasContent("hello");
+        assertThat(Files.readSymbolicLink(tree.resolve("dir/link"))).hasToString("../" + LONG_NAME);
+        Files.setLastModifiedTime(tree.resolve("dir"), FileTime.from(MODIFIED_AT));
         for (String form : List.of("gnu", "pax")) {
-            run(directory, "tar", "-cf", form + ".tar", "--format=" + form, "-C", "tree", "dir", LONG);
+            run(directory, "tar", "-cf", form + ".tar", "--format=" + form, "-C", "tree", "dir", LONG_NAME);
             try (InputStream theirs = Files.newInputStream(directory.resolve(form + ".tar"))) {
                 assertThat(read(theirs)).containsExactlyInAnyOrderElementsOf(ENTRIES);
             }
@@ -129,11 +129,11 @@ class TarTest {
         var bytes = new ByteArrayOutputStream();
         var tar = new TarWriter(bytes);
         tar.add(
-                TarEntry.directory("a".repeat(600) + "/", 0755, TarEntry.Owner.ROOT, AT),
+                TarEntry.directory("a".repeat(600) + "/", 0755, TarEntry.Owner.ROOT, MODIFIED_AT),
                 InputStream.nullInputStream());
         tar.finish();
         byte[] archive = bytes.toByteArray();
-        System.arraycopy("2 ".getBytes(UTF_8), 0, archive, TarReader.BLOCK, 2);
+        System.arraycopy("2 ".getBytes(UTF_8), 0, archive, TarReader.BLOCK_BYTES, 2);
 
         assertThatThrownBy(() -> read(new ByteArrayInputStream(archive))).hasMessageContaining("invalid tar header");
     }
@@ -157,7 +157,7 @@ class TarTest {
 
     @Test
     void theHeadersBeforeOneFileShareOneLimit() throws IOException {
-        var entry = TarEntry.directory("a".repeat(600_000) + "/", 0755, TarEntry.Owner.ROOT, AT);
+        var entry = TarEntry.directory("a".repeat(600_000) + "/", 0755, TarEntry.Owner.ROOT, MODIFIED_AT);
         var bytes = new ByteArrayOutputStream();
         var tar = new TarWriter(bytes);
         tar.add(entry, InputStream.nullInputStream());
@@ -167,7 +167,7 @@ class TarTest {
         var first = new TarReader(new ByteArrayInputStream(two));
         assertThat(first.next()).contains(entry);
         var chained = new ByteArrayOutputStream();
-        chained.write(two, 0, (int) first.position() - TarReader.BLOCK);
+        chained.write(two, 0, (int) first.position() - TarReader.BLOCK_BYTES);
         chained.writeBytes(two);
 
         assertThat(first.next()).contains(entry);

@@ -26,9 +26,9 @@ class RedirectTest {
     /// Public registries store blobs on other hosts, which refuse requests with a login.
     @Test
     void credentialsAreNotSentToARedirectedBlobHost() throws Exception {
-        AtomicReference<Optional<String>> shown = new AtomicReference<>();
-        HttpServer elsewhere = startServer(exchange -> {
-            shown.set(Optional.ofNullable(exchange.getRequestHeaders().getFirst("Authorization")));
+        AtomicReference<Optional<String>> receivedAuthorization = new AtomicReference<>();
+        HttpServer blobHost = startServer(exchange -> {
+            receivedAuthorization.set(Optional.ofNullable(exchange.getRequestHeaders().getFirst("Authorization")));
             String range = String.valueOf(exchange.getRequestHeaders().getFirst("Range"));
             byte[] response = range.getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(206, response.length);
@@ -43,7 +43,7 @@ class RedirectTest {
             exchange.getResponseHeaders()
                     .set(
                             "Location",
-                            "http://127.0.0.1:" + elsewhere.getAddress().getPort() + "/blob");
+                            "http://127.0.0.1:" + blobHost.getAddress().getPort() + "/blob");
             exchange.sendResponseHeaders(307, -1);
         });
         try (RegistryClient client = new RegistryClient("panal-test")) {
@@ -55,10 +55,10 @@ class RedirectTest {
                 assertThat(new String(body.readAllBytes(), StandardCharsets.UTF_8))
                         .isEqualTo("bytes=7-");
             }
-            assertThat(shown.get()).isEmpty();
+            assertThat(receivedAuthorization.get()).isEmpty();
         } finally {
             registry.stop(0);
-            elsewhere.stop(0);
+            blobHost.stop(0);
         }
     }
 
@@ -170,11 +170,11 @@ class RedirectTest {
         void respond(HttpExchange exchange) throws IOException;
     }
 
-    private static HttpServer startServer(Responder response) throws IOException {
+    private static HttpServer startServer(Responder responder) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             try (exchange) {
-                response.respond(exchange);
+                responder.respond(exchange);
             }
         });
         server.start();

@@ -204,7 +204,7 @@ class ScopeLoginTest {
                     .encodeToString(keys.getPrivate().getEncoded());
             Files.writeString(key, "-----BEGIN PRIVATE KEY-----\n" + body + "\n-----END PRIVATE KEY-----\n");
             certificate = directory.resolve("token.pem");
-            Process made = new ProcessBuilder(
+            Process openssl = new ProcessBuilder(
                             "openssl",
                             "req",
                             "-x509",
@@ -218,8 +218,8 @@ class ScopeLoginTest {
                             certificate.toString())
                     .redirectErrorStream(true)
                     .start();
-            String said = new String(made.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(made.waitFor()).as(said).isZero();
+            String output = new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(openssl.waitFor()).as(output).isZero();
             return Files.readString(certificate);
         }
 

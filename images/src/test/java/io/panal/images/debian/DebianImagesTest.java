@@ -57,14 +57,14 @@ class DebianImagesTest {
     @Test
     void nginxRunsAndServesDebiansPageAndLogsToTheContainersOutput() throws Exception {
         Path root = unpack(nginx);
-        String said = runInChroot(root, """
+        String output = runInChroot(root, """
                 nginx -g 'daemon off;' &
                 for try in 1 2 3 4 5 6 7 8 9 10; do curl -sf http://127.0.0.1/ && break; sleep 0.3; done
                 id www-data
                 awk 'BEGIN { print "awk works" }'
                 kill -QUIT $!; wait $!; echo "ended with $?"
                 """);
-        assertThat(said)
+        assertThat(output)
                 .contains("Welcome to nginx!")
                 .contains("\"GET / HTTP/1.1\" 200")
                 .contains("uid=33(www-data)")
@@ -90,13 +90,13 @@ class DebianImagesTest {
     /// Replaces the site's file, as users of the public image do.
     @Test
     void aCustomDefaultConfIsServed() throws Exception {
-        String said = runInChroot(unpack(nginx), """
+        String output = runInChroot(unpack(nginx), """
                 echo 'server { listen 80; location /api/ { return 200 "mine"; } }' >/etc/nginx/conf.d/default.conf
                 nginx
                 for try in 1 2 3 4 5 6 7 8 9 10; do curl -sf http://127.0.0.1/api/ && break; sleep 0.3; done
                 nginx -s quit
                 """);
-        assertThat(said).contains("mine");
+        assertThat(output).contains("mine");
     }
 
     @Test
@@ -145,7 +145,7 @@ class DebianImagesTest {
 
     @Test
     void postgresInitializesItsDatabaseFromVariablesAndScripts() throws Exception {
-        String said = runInChroot(unpack(cachedImage("postgres", "15")), """
+        String output = runInChroot(unpack(cachedImage("postgres", "15")), """
                 mkdir -p /docker-entrypoint-initdb.d
                 echo 'CREATE TABLE greetings (text text); INSERT INTO greetings VALUES ($$hola$$);' >/docker-entrypoint-initdb.d/1.sql
                 export LANG=C.UTF-8 PGDATA=/var/lib/postgresql/data POSTGRES_PASSWORD=secret POSTGRES_USER=ana POSTGRES_DB=shop
@@ -158,7 +158,7 @@ class DebianImagesTest {
                 PGPASSWORD=wrong psql -h 10.9.9.9 -U ana -c 'SELECT 1' shop
                 kill -INT $!; wait $!; echo "ended with $?"
                 """);
-        assertThat(said)
+        assertThat(output)
                 .contains("running /docker-entrypoint-initdb.d/1.sql", "\nhola\n", "\ncostly hola\n", "ended with 0")
                 .contains("password authentication failed for user \"ana\"");
     }
@@ -180,7 +180,7 @@ class DebianImagesTest {
 
     @Test
     void theRegistryRespondsOnItsPort() throws Exception {
-        String said = runInChroot(unpack(cachedImage("registry", "2")), """
+        String output = runInChroot(unpack(cachedImage("registry", "2")), """
                 /entrypoint.sh /etc/docker/registry/config.yml 2>/dev/null &
                 bash -c 'for try in $(seq 50); do
                     { exec 3<>/dev/tcp/127.0.0.1/5000; } 2>/dev/null && break
@@ -188,7 +188,7 @@ class DebianImagesTest {
                 done
                 printf "GET /v2/ HTTP/1.0\\r\\n\\r\\n" >&3; head -n 1 <&3'
                 """);
-        assertThat(said).contains("HTTP/1.0 200 OK");
+        assertThat(output).contains("HTTP/1.0 200 OK");
     }
 
     @Test
@@ -244,7 +244,7 @@ class DebianImagesTest {
 
     /// Runs a script in new namespaces with this directory as root. All of its processes end with it.
     private static String runInChroot(Path root, String script) throws Exception {
-        String outside =
+        String setupScript =
                 "ip link set lo up && ip address add 10.9.9.9/32 dev lo && mount --rbind /dev \"$0/dev\" && mount -t proc proc \"$0/proc\""
                         + " && exec chroot \"$0\" /bin/sh -c \"$1\" 2>&1";
         Process process = new ProcessBuilder(
@@ -256,14 +256,14 @@ class DebianImagesTest {
                         "--kill-child",
                         "sh",
                         "-c",
-                        outside,
+                        setupScript,
                         root.toString(),
                         script)
                 .redirectErrorStream(true)
                 .start();
         process.getOutputStream().close();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        return said;
+        return output;
     }
 }

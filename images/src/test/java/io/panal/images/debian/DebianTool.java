@@ -12,8 +12,8 @@ import java.util.Objects;
 
 /// A program for comparison: from the path, or unpacked from Debian's package without installing it.
 public final class DebianTool {
-    private static final Path PLACE = Path.of("target/tools").toAbsolutePath();
-    private static final List<String> LEFT_OUT = List.of("libc6", "libc-bin", "dpkg", "debconf", "tar", "base-files");
+    private static final Path TOOLS_DIRECTORY = Path.of("target/tools").toAbsolutePath();
+    private static final List<String> EXCLUDED_PACKAGES = List.of("libc6", "libc-bin", "dpkg", "debconf", "tar", "base-files");
 
     private DebianTool() {}
 
@@ -36,13 +36,13 @@ public final class DebianTool {
     }
 
     private static synchronized Path ensureUnpacked(String name) throws IOException {
-        Path root = PLACE.resolve(name);
+        Path root = TOOLS_DIRECTORY.resolve(name);
         if (!Files.exists(root)) {
             Recipe.Run none = new Recipe.Run(List.of(), List.of(), Map.of(), List.of(), List.of(), "");
-            Recipe recipe = new Recipe(name, name, List.of(), LEFT_OUT, List.of(), none);
-            Path draft = PLACE.resolve(name + ".draft");
+            Recipe recipe = new Recipe(name, name, List.of(), EXCLUDED_PACKAGES, List.of(), none);
+            Path draft = TOOLS_DIRECTORY.resolve(name + ".draft");
             FileTrees.delete(draft);
-            RootDirectory.unpack(new Packages(PLACE.resolve("packages")).fetch(recipe, _ -> {}), draft);
+            RootDirectory.unpack(new Packages(TOOLS_DIRECTORY.resolve("packages")).fetch(recipe, _ -> {}), draft);
             Files.move(draft, root);
         }
         return root;

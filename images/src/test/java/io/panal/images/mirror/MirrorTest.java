@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MirrorTest {
-    private static final InetSocketAddress ANYWHERE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    private static final InetSocketAddress ANY_LOOPBACK_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     /// Made before this class's plain HTTP client, which would fix the JDK's settings for all later tests.
     private static final OutboundSettings DIRECT = OutboundSettings.direct();
@@ -59,7 +59,7 @@ class MirrorTest {
         Manifest.Image image = SampleImage.create(there, 1, MediaType.OCI_LAYER_GZIP, 100_000, 10);
         AtomicInteger pushes = new AtomicInteger();
         try (RegistryClient plain = new RegistryClient("panal-test");
-                RegistryServer mirror = RegistryServer.start(ANYWHERE, directory, (registry, path, tag, isHere) -> {
+                RegistryServer mirror = RegistryServer.start(ANY_LOOPBACK_PORT, directory, (registry, path, tag, isHere) -> {
                     if (!isHere && path.equals("library/thing")) {
                         pushes.incrementAndGet();
                         Reference name = parseReference(registry + "/" + path + ":" + tag);
@@ -83,16 +83,16 @@ class MirrorTest {
 
     @Test
     void aPullReportsThatItWaitsForTheMirror() throws Exception {
-        MemoryContent there = new MemoryContent();
-        Manifest.Image image = SampleImage.create(there, 1, MediaType.OCI_LAYER_GZIP, 1_000, 10);
-        Semaphore told = new Semaphore(0);
+        MemoryContent upstream = new MemoryContent();
+        Manifest.Image image = SampleImage.create(upstream, 1, MediaType.OCI_LAYER_GZIP, 1_000, 10);
+        Semaphore progressReported = new Semaphore(0);
         try (RegistryClient plain = new RegistryClient("panal-test");
-                RegistryServer mirror = RegistryServer.start(ANYWHERE, directory, (registry, path, tag, isHere) -> {
+                RegistryServer mirror = RegistryServer.start(ANY_LOOPBACK_PORT, directory, (registry, path, tag, isHere) -> {
                     if (!isHere) {
-                        told.acquireUninterruptibly();
+                        progressReported.acquireUninterruptibly();
                         Reference name = parseReference(registry + "/" + path + ":" + tag);
                         var order = new Pusher.Order(name, image.descriptor(), RegistryCredentials.anonymous());
-                        new Pusher(plain, there).push(order, _ -> {});
+                        new Pusher(plain, upstream).push(order, _ -> {});
                     }
                 });
                 RegistryClient client = clientOf(mirror)) {
@@ -100,7 +100,7 @@ class MirrorTest {
             new Puller(client, new MemoryContent())
                     .pull(new Puller.Order(parseReference("slow"), RegistryCredentials.anonymous()), line -> {
                         lines.add(line.status());
-                        told.release();
+                        progressReported.release();
                     });
             assertThat(lines.getFirst()).startsWith("Waiting for the mirror");
             assertThat(lines.getLast()).startsWith("Status: Downloaded newer image");
@@ -109,18 +109,18 @@ class MirrorTest {
 
     @Test
     void theProgressLineOfALongBuildStepIsRepeated() {
-        Semaphore told = new Semaphore(0);
+        Semaphore progressReported = new Semaphore(0);
         List<String> lines = new CopyOnWriteArrayList<>();
         Substitutes slow = (_, progress) -> {
             progress.accept("packing");
-            told.acquireUninterruptibly(2);
+            progressReported.acquireUninterruptibly(2);
             throw new IOException("disk full");
         };
         try (RegistryClient client = new RegistryClient("panal-test")) {
             var order = new Puller.Order(parseReference("127.0.0.1:1/slow"), RegistryCredentials.anonymous());
             assertThatThrownBy(() -> new Puller(client, new MemoryContent(), slow).pull(order, line -> {
                         lines.add(line.json());
-                        told.release();
+                        progressReported.release();
                     }))
                     .hasMessage("disk full");
         }
@@ -150,9 +150,9 @@ class MirrorTest {
     /// A failed download is tried again, and the client gets an answer in the meantime.
     @Test
     void aMirrorRetriesAFailedUpstreamOnTheNextRequest() throws Exception {
-        AtomicInteger asked = new AtomicInteger();
-        try (RegistryServer mirror = RegistryServer.start(ANYWHERE, directory, (_, _, _, _) -> {
-                    asked.incrementAndGet();
+        AtomicInteger upstreamCalls = new AtomicInteger();
+        try (RegistryServer mirror = RegistryServer.start(ANY_LOOPBACK_PORT, directory, (_, _, _, _) -> {
+                    upstreamCalls.incrementAndGet();
                     throw new IllegalStateException("broken");
                 });
                 HttpClient client = HttpClient.newHttpClient()) {
@@ -164,7 +164,7 @@ class MirrorTest {
                 assertThat(client.send(request, HttpResponse.BodyHandlers.discarding())
                                 .statusCode())
                         .isEqualTo(404);
-                assertThat(asked).hasValue(i);
+                assertThat(upstreamCalls).hasValue(i);
             }
         }
     }
@@ -172,7 +172,7 @@ class MirrorTest {
     /// The client gets the registry's answer, not the mirror's.
     @Test
     void anImageMissingFromTheMirrorIsRequestedFromTheRegistry() throws Exception {
-        try (RegistryServer mirror = RegistryServer.start(ANYWHERE, directory, Upstream.NONE);
+        try (RegistryServer mirror = RegistryServer.start(ANY_LOOPBACK_PORT, directory, Upstream.NONE);
                 RegistryClient client = clientOf(mirror)) {
             Puller.Order order =
                     new Puller.Order(parseReference("panal/there-is-no-such-image"), RegistryCredentials.anonymous());

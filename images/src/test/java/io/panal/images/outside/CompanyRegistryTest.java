@@ -47,16 +47,16 @@ class CompanyRegistryTest {
     /// On all addresses: Java connects to 0.0.0.0 at the address of the host's name, which is 127.0.1.1 on Debian.
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(0);
 
-    private static final String ANN = "Basic YW5uOm1AcmtlciE=";
+    private static final String PROXY_CREDENTIALS = "Basic YW5uOm1AcmtlciE=";
 
     @TempDir
-    static Path made;
+    static Path certificateDirectory;
 
     @TempDir
     Path host;
 
     private final List<AutoCloseable> opened = new ArrayList<>();
-    private final List<String> proxied = new CopyOnWriteArrayList<>();
+    private final List<String> proxiedRequests = new CopyOnWriteArrayList<>();
     private final List<String> headersAtRegistry = new CopyOnWriteArrayList<>();
 
     @BeforeAll
@@ -78,7 +78,7 @@ class CompanyRegistryTest {
                 done
                 """;
         Process openssl = new ProcessBuilder("sh", "-ec", script)
-                .directory(made.toFile())
+                .directory(certificateDirectory.toFile())
                 .redirectErrorStream(true)
                 .start();
         String printed = new String(openssl.getInputStream().readAllBytes(), ISO_8859_1);
@@ -87,8 +87,8 @@ class CompanyRegistryTest {
 
     @AfterEach
     void close() throws Exception {
-        for (AutoCloseable each : opened) {
-            each.close();
+        for (AutoCloseable resource : opened) {
+            resource.close();
         }
     }
 
@@ -108,7 +108,7 @@ class CompanyRegistryTest {
         Files.writeString(file, "é\n" + Pem.text("CERTIFICATE", new byte[9]) + Files.readString(file), ISO_8859_1);
         ping(client, name);
 
-        Files.write(file, Files.readAllBytes(made.resolve("other.cert")));
+        Files.write(file, Files.readAllBytes(certificateDirectory.resolve("other.cert")));
         assertThatIOException().isThrownBy(() -> ping(client, name)).withMessageContaining("unknown authority");
     }
 
@@ -156,7 +156,7 @@ class CompanyRegistryTest {
         installFile(form + ".cert", directory + "client.cert");
         assertThatIOException().isThrownBy(() -> ping(client, name)).withMessageContaining("does not match");
 
-        Files.write(key, Files.readAllBytes(made.resolve(form + ".key")));
+        Files.write(key, Files.readAllBytes(certificateDirectory.resolve(form + ".key")));
         ping(client, name);
     }
 
@@ -190,7 +190,7 @@ class CompanyRegistryTest {
 
         ping(client(Map.of("https_proxy", "http://ann:m%40rker!" + proxy)), name);
 
-        assertThat(proxied).contains("CONNECT " + name, "CONNECT tokens.example:" + tokens);
+        assertThat(proxiedRequests).contains("CONNECT " + name, "CONNECT tokens.example:" + tokens);
         assertThat(headersAtRegistry).isNotEmpty().noneMatch(header -> header.startsWith("Proxy"));
         assertThatIOException()
                 .isThrownBy(() -> ping(client(Map.of("https_proxy", "http://ann:wrong-marker" + proxy)), name))
@@ -205,7 +205,7 @@ class CompanyRegistryTest {
         RegistryClient client = client(Map.of("HTTP_PROXY", proxy, "HTTPS_PROXY", "127.0.0.1:1"));
 
         ping(client, name);
-        assertThat(proxied).contains("GET http://" + name + "/v2/");
+        assertThat(proxiedRequests).contains("GET http://" + name + "/v2/");
 
         installFile("ca.cert", "certs.d/" + name + "/ca.crt");
         assertThatIOException()
@@ -229,7 +229,7 @@ class CompanyRegistryTest {
 
     private Path installFile(String file, String place) throws IOException {
         Files.createDirectories(host.resolve(place).getParent());
-        return Files.copy(made.resolve(file), host.resolve(place));
+        return Files.copy(certificateDirectory.resolve(file), host.resolve(place));
     }
 
     private interface Responder {
@@ -243,8 +243,8 @@ class CompanyRegistryTest {
     /// @return its port
     private int startRegistry(boolean wantsCertificate, Responder response) throws IOException {
         var context = TlsContexts.of(
-                Optional.of(TlsContexts.keys(made.resolve("server.cert"), made.resolve("server.key"))),
-                TlsContexts.trusting(Pem.certificates(made.resolve("ca.cert"))));
+                Optional.of(TlsContexts.keys(certificateDirectory.resolve("server.cert"), certificateDirectory.resolve("server.key"))),
+                TlsContexts.trusting(Pem.certificates(certificateDirectory.resolve("ca.cert"))));
         HttpsServer server = HttpsServer.create(ANY_PORT, 0);
         server.setHttpsConfigurator(new HttpsConfigurator(context) {
             @Override
@@ -284,14 +284,14 @@ class CompanyRegistryTest {
     private void relay(Socket client) throws IOException {
         try (client) {
             String head = readRequestHead(client.getInputStream());
-            if (!head.contains("Proxy-Authorization: " + ANN)) {
+            if (!head.contains("Proxy-Authorization: " + PROXY_CREDENTIALS)) {
                 client.getOutputStream()
                         .write("HTTP/1.1 407 Who\r\nProxy-Authenticate: Basic realm=\"p\"\r\nContent-Length: 0\r\n\r\n"
                                 .getBytes(ISO_8859_1));
                 return;
             }
             String[] words = head.split(" ", 3);
-            proxied.add(words[0] + " " + words[1]);
+            proxiedRequests.add(words[0] + " " + words[1]);
             boolean isTunnel = words[0].equals("CONNECT");
             int port = URI.create(isTunnel ? "//" + words[1] : words[1]).getPort();
             try (var server = new Socket(LOOPBACK, port)) {
@@ -306,8 +306,8 @@ class CompanyRegistryTest {
 
     private static String readRequestHead(InputStream in) throws IOException {
         var head = new StringBuilder();
-        for (int each = in.read(); each >= 0; each = in.read()) {
-            if (head.append((char) each).indexOf("\r\n\r\n") >= 0) {
+        for (int nextByte = in.read(); nextByte >= 0; nextByte = in.read()) {
+            if (head.append((char) nextByte).indexOf("\r\n\r\n") >= 0) {
                 break;
             }
         }

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// What strangers, and those who have overheard a permit, can do with a restricted registry.
 @Timeout(30)
 class PushPermitsTest {
-    private static final String DESIRED =
+    private static final String PERMITTED_MANIFEST =
             "{\"schemaVersion\":2,\"mediaType\":\"application/vnd.oci.image.index.v1+json\",\"manifests\":[]}";
-    private static final String OTHER = DESIRED + " ";
+    private static final String OTHER_MANIFEST = PERMITTED_MANIFEST + " ";
 
     private RegistryServer server;
     private String host = "127.0.0.1:5000";
@@ -55,20 +55,20 @@ class PushPermitsTest {
 
     @Test
     void aPermitSetsOneTagToOneImageOnce() throws IOException {
-        String digest = Digest.of(DESIRED.getBytes(StandardCharsets.UTF_8)).toString();
+        String digest = Digest.of(PERMITTED_MANIFEST.getBytes(StandardCharsets.UTF_8)).toString();
         String secret = server.permit(new OwnRegistry.Push("app", "1", List.of(digest)));
 
         assertThat(List.of(
-                        sendRequest("PUT /v2/app/manifests/1", "guessed", DESIRED),
+                        sendRequest("PUT /v2/app/manifests/1", "guessed", PERMITTED_MANIFEST),
                         sendRequest("POST /v2/app/blobs/uploads/", "guessed", ""),
-                        sendRequest("PUT /v2/app/manifests/1", secret, OTHER),
-                        sendRequest("PUT /v2/app/manifests/2", secret, DESIRED),
-                        sendRequest("PUT /v2/other/manifests/1", secret, DESIRED),
+                        sendRequest("PUT /v2/app/manifests/1", secret, OTHER_MANIFEST),
+                        sendRequest("PUT /v2/app/manifests/2", secret, PERMITTED_MANIFEST),
+                        sendRequest("PUT /v2/other/manifests/1", secret, PERMITTED_MANIFEST),
                         sendRequest("DELETE /v2/app/manifests/1", secret, "")))
                 .allMatch(response -> response.startsWith("HTTP/1.1 403"));
-        assertThat(sendRequest("PUT /v2/app/manifests/1", secret, DESIRED)).startsWith("HTTP/1.1 201");
-        assertThat(sendRequest("PUT /v2/app/manifests/1", secret, DESIRED)).startsWith("HTTP/1.1 403");
-        assertThat(sendRequest("GET /v2/app/manifests/1", "", "")).endsWith(DESIRED);
+        assertThat(sendRequest("PUT /v2/app/manifests/1", secret, PERMITTED_MANIFEST)).startsWith("HTTP/1.1 201");
+        assertThat(sendRequest("PUT /v2/app/manifests/1", secret, PERMITTED_MANIFEST)).startsWith("HTTP/1.1 403");
+        assertThat(sendRequest("GET /v2/app/manifests/1", "", "")).endsWith(PERMITTED_MANIFEST);
     }
 
     @Test

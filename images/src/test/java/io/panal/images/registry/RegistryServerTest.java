@@ -46,7 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RegistryServerTest {
-    private static final InetSocketAddress ANYWHERE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    private static final InetSocketAddress ANY_LOOPBACK_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     @TempDir
     Path directory;
@@ -54,12 +54,12 @@ class RegistryServerTest {
     private final HttpClient http = HttpClient.newHttpClient();
     private final RegistryClient client = new RegistryClient("panal-test");
     private RegistryServer server;
-    private String base;
+    private String baseUrl;
 
     @BeforeEach
     void startServer() throws Exception {
-        server = RegistryServer.start(ANYWHERE, directory.resolve("storage"));
-        base = "http://127.0.0.1:" + server.address().getPort();
+        server = RegistryServer.start(ANY_LOOPBACK_PORT, directory.resolve("storage"));
+        baseUrl = "http://127.0.0.1:" + server.address().getPort();
     }
 
     @AfterEach
@@ -94,9 +94,9 @@ class RegistryServerTest {
 
     private static String skopeo(String... arguments) throws Exception {
         Process process = DebianTool.process("skopeo", arguments).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
-        return said;
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
     }
 
     @Test
@@ -140,7 +140,7 @@ class RegistryServerTest {
 
     @Test
     void aFullDiskIsReportedAndTheUploadIsDeleted() throws Exception {
-        String location = send("POST", base + "/v2/web/blobs/uploads/")
+        String location = send("POST", baseUrl + "/v2/web/blobs/uploads/")
                 .headers()
                 .firstValue("Location")
                 .orElseThrow();
@@ -148,7 +148,7 @@ class RegistryServerTest {
         Files.delete(file);
         Files.createSymbolicLink(file, Path.of("/dev/full"));
 
-        HttpResponse<byte[]> refused = send("PATCH", base + location, random(100), Map.of());
+        HttpResponse<byte[]> refused = send("PATCH", baseUrl + location, random(100), Map.of());
 
         assertThat(text(refused)).contains("\"message\":\"the registry failed: No space left on device\"");
         assertThat(file.getParent()).isEmptyDirectory();
@@ -156,14 +156,14 @@ class RegistryServerTest {
 
     @Test
     void aCommittedUploadCannotBeContinued() throws Exception {
-        String location = send("POST", base + "/v2/web/blobs/uploads/")
+        String location = send("POST", baseUrl + "/v2/web/blobs/uploads/")
                 .headers()
                 .firstValue("Location")
                 .orElseThrow();
         Path file = directory.resolve("storage/uploads").resolve(location.substring(location.lastIndexOf('/') + 1));
         Path stored = Files.createLink(directory.resolve("stored"), file);
 
-        assertThat(send("PATCH", base + location, random(100), Map.of()).statusCode())
+        assertThat(send("PATCH", baseUrl + location, random(100), Map.of()).statusCode())
                 .isEqualTo(404);
 
         assertThat(stored).isEmptyFile();
@@ -196,14 +196,14 @@ class RegistryServerTest {
     void aBlobWithAWrongDigestIsRejectedAndNotStored() throws Exception {
         byte[] blob = random(1000);
         Digest other = Digest.of("other");
-        String location = send("POST", base + "/v2/web/blobs/uploads/")
+        String location = send("POST", baseUrl + "/v2/web/blobs/uploads/")
                 .headers()
                 .firstValue("Location")
                 .orElseThrow();
-        HttpResponse<byte[]> response = send("PUT", base + location + "?digest=" + other, blob, Map.of());
+        HttpResponse<byte[]> response = send("PUT", baseUrl + location + "?digest=" + other, blob, Map.of());
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(text(response)).contains("DIGEST_INVALID");
-        assertThat(send("HEAD", base + "/v2/web/blobs/" + other).statusCode()).isEqualTo(404);
+        assertThat(send("HEAD", baseUrl + "/v2/web/blobs/" + other).statusCode()).isEqualTo(404);
         try (Stream<Path> files = Files.walk(directory.resolve("storage"))) {
             assertThat(files.filter(Files::isRegularFile)).isEmpty();
         }
@@ -213,10 +213,10 @@ class RegistryServerTest {
     void aBlobCanBeUploadedInOneRequestAndDownloadedInRanges() throws Exception {
         byte[] blob = random(100_000);
         String digest = Digest.of(blob).toString();
-        assertThat(send("POST", base + "/v2/a/b/blobs/uploads/?digest=" + digest, blob, Map.of())
+        assertThat(send("POST", baseUrl + "/v2/a/b/blobs/uploads/?digest=" + digest, blob, Map.of())
                         .statusCode())
                 .isEqualTo(201);
-        String url = base + "/v2/a/b/blobs/" + digest;
+        String url = baseUrl + "/v2/a/b/blobs/" + digest;
         HttpResponse<byte[]> part = send("GET", url, new byte[0], Map.of("Range", "bytes=10-19"));
         assertThat(part.statusCode()).isEqualTo(206);
         assertThat(part.body()).isEqualTo(Arrays.copyOfRange(blob, 10, 20));
@@ -239,14 +239,14 @@ class RegistryServerTest {
         Manifest.Image image = SampleImage.create(here, 12, MediaType.OCI_LAYER_GZIP, 100);
         HttpResponse<byte[]> response = send(
                 "PUT",
-                base + "/v2/web/manifests/1",
+                baseUrl + "/v2/web/manifests/1",
                 image.bytes().toArray(),
                 Map.of("Content-Type", MediaType.OCI_MANIFEST));
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(text(response)).contains("MANIFEST_BLOB_UNKNOWN");
-        assertThat(text(send("PUT", base + "/v2/web/manifests/1", new byte[] {'{'}, Map.of())))
+        assertThat(text(send("PUT", baseUrl + "/v2/web/manifests/1", new byte[] {'{'}, Map.of())))
                 .contains("MANIFEST_INVALID");
-        assertThat(text(send("GET", base + "/v2/web/manifests/1"))).contains("MANIFEST_UNKNOWN");
+        assertThat(text(send("GET", baseUrl + "/v2/web/manifests/1"))).contains("MANIFEST_UNKNOWN");
     }
 
     @Test
@@ -270,12 +270,12 @@ class RegistryServerTest {
                         List.of(),
                         "subject",
                         SampleImage.json(image.descriptor())));
-        String url = base + "/v2/web/manifests/" + signature.descriptor().digest();
+        String url = baseUrl + "/v2/web/manifests/" + signature.descriptor().digest();
         HttpResponse<byte[]> put =
                 send("PUT", url, signature.bytes().toArray(), Map.of("Content-Type", MediaType.OCI_MANIFEST));
         assertThat(put.headers().firstValue("OCI-Subject"))
                 .contains(image.descriptor().digest().toString());
-        String referrers = base + "/v2/web/referrers/" + image.descriptor().digest();
+        String referrers = baseUrl + "/v2/web/referrers/" + image.descriptor().digest();
         assertThat(text(send("GET", referrers)))
                 .contains(signature.descriptor().digest().toString(), "application/x.signature");
         assertThat(text(send("GET", referrers + "?artifactType=other"))).contains("\"manifests\":[]");
@@ -288,22 +288,22 @@ class RegistryServerTest {
         push(here, image, "web:1");
         push(here, image, "web:2");
         push(here, image, "web:3");
-        assertThat(send("DELETE", base + "/v2/web/manifests/1").statusCode()).isEqualTo(202);
-        assertThat(text(send("GET", base + "/v2/web/tags/list?n=1"))).contains("[\"2\"]");
-        assertThat(send("GET", base + "/v2/web/tags/list?n=1").headers().firstValue("Link"))
+        assertThat(send("DELETE", baseUrl + "/v2/web/manifests/1").statusCode()).isEqualTo(202);
+        assertThat(text(send("GET", baseUrl + "/v2/web/tags/list?n=1"))).contains("[\"2\"]");
+        assertThat(send("GET", baseUrl + "/v2/web/tags/list?n=1").headers().firstValue("Link"))
                 .contains("</v2/web/tags/list?last=2&n=1>; rel=\"next\"");
-        String url = base + "/v2/web/manifests/" + image.descriptor().digest();
+        String url = baseUrl + "/v2/web/manifests/" + image.descriptor().digest();
         assertThat(send("DELETE", url).statusCode()).isEqualTo(202);
         assertThat(send("GET", url).statusCode()).isEqualTo(404);
-        assertThat(text(send("GET", base + "/v2/web/tags/list"))).contains("\"tags\":[]");
-        assertThat(text(send("GET", base + "/v2/_catalog"))).contains("\"repositories\":[]");
+        assertThat(text(send("GET", baseUrl + "/v2/web/tags/list"))).contains("\"tags\":[]");
+        assertThat(text(send("GET", baseUrl + "/v2/_catalog"))).contains("\"repositories\":[]");
     }
 
     /// Docker's daemon sends requests in this way: a read then returns a chunk's header without any content.
     @Test
     void aChunkHeaderMayArriveWithoutItsData() throws Exception {
         byte[] blob = random(200_000);
-        String location = send("POST", base + "/v2/web/blobs/uploads/")
+        String location = send("POST", baseUrl + "/v2/web/blobs/uploads/")
                 .headers()
                 .firstValue("Location")
                 .orElseThrow();
@@ -320,7 +320,7 @@ class RegistryServerTest {
             out.write(ascii("0\r\n\r\n"));
             assertThat(firstLine(socket)).isEqualTo("HTTP/1.1 202 Accepted");
         }
-        String url = base + location + "?digest=" + Digest.of(blob);
+        String url = baseUrl + location + "?digest=" + Digest.of(blob);
         assertThat(send("PUT", url).statusCode()).isEqualTo(201);
     }
 
@@ -377,9 +377,9 @@ class RegistryServerTest {
     }
 
     private static List<String> readStatusCodes(Socket socket) throws Exception {
-        String said = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        String responses = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         return Pattern.compile("HTTP/1.1 (\\d+)")
-                .matcher(said)
+                .matcher(responses)
                 .results()
                 .map(match -> match.group(1))
                 .toList();
@@ -403,23 +403,23 @@ class RegistryServerTest {
 
     @Test
     void invalidRequestsGetErrorResponsesAndTheServerKeepsRunning() throws Exception {
-        assertThat(send("GET", base + "/v2/..%2f..%2fetc/tags/list").statusCode())
+        assertThat(send("GET", baseUrl + "/v2/..%2f..%2fetc/tags/list").statusCode())
                 .isEqualTo(400);
-        assertThat(send("GET", base + "/v2/_blobs/tags/list").statusCode()).isEqualTo(400);
-        assertThat(send("GET", base + "/v2/web/blobs/sha256:..").statusCode()).isEqualTo(400);
-        assertThat(send("GET", base + "/v2/web/blobs/uploads/..").statusCode()).isEqualTo(404);
-        assertThat(send("POST", base + "/v2/web/tags/list").statusCode()).isEqualTo(405);
-        assertThat(send("GET", base + "/v1/x").statusCode()).isEqualTo(404);
-        assertThat(send("PUT", base + "/v2/web/manifests/1", new byte[5 << 20], Map.of())
+        assertThat(send("GET", baseUrl + "/v2/_blobs/tags/list").statusCode()).isEqualTo(400);
+        assertThat(send("GET", baseUrl + "/v2/web/blobs/sha256:..").statusCode()).isEqualTo(400);
+        assertThat(send("GET", baseUrl + "/v2/web/blobs/uploads/..").statusCode()).isEqualTo(404);
+        assertThat(send("POST", baseUrl + "/v2/web/tags/list").statusCode()).isEqualTo(405);
+        assertThat(send("GET", baseUrl + "/v1/x").statusCode()).isEqualTo(404);
+        assertThat(send("PUT", baseUrl + "/v2/web/manifests/1", new byte[5 << 20], Map.of())
                         .statusCode())
                 .isEqualTo(413);
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), server.address().getPort())) {
             socket.getOutputStream().write("\u0016\u0003\u0001\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
-            String said = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-            assertThat(said).startsWith("HTTP/1.1 400");
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+            assertThat(response).startsWith("HTTP/1.1 400");
         }
-        assertThat(send("GET", base + "/v2/").statusCode()).isEqualTo(200);
+        assertThat(send("GET", baseUrl + "/v2/").statusCode()).isEqualTo(200);
     }
 
     private void push(MemoryContent from, Manifest image, String name) throws Exception {
@@ -458,7 +458,7 @@ class RegistryServerTest {
         private ServerProgram() {}
 
         public static void main(String[] arguments) throws Exception {
-            RegistryServer server = RegistryServer.start(ANYWHERE, Path.of(arguments[0]));
+            RegistryServer server = RegistryServer.start(ANY_LOOPBACK_PORT, Path.of(arguments[0]));
             System.out.println(server.address().getPort());
             System.in.read();
         }

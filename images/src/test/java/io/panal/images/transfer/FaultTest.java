@@ -40,14 +40,14 @@ class FaultTest {
     Path directory;
 
     private final RegistryClient client = new RegistryClient("panal-test");
-    private final MemoryContent here = new MemoryContent();
+    private final MemoryContent sourceStore = new MemoryContent();
     private RegistryServer server;
     private Manifest.Image image;
 
     @BeforeEach
     void startServer() throws Exception {
         server = RegistryServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), directory);
-        image = SampleImage.create(here, 21, MediaType.OCI_LAYER_GZIP, 3_000_000, 40_000);
+        image = SampleImage.create(sourceStore, 21, MediaType.OCI_LAYER_GZIP, 3_000_000, 40_000);
     }
 
     @AfterEach
@@ -65,7 +65,7 @@ class FaultTest {
     }
 
     private void push(Reference name) throws IOException {
-        new Pusher(client, here)
+        new Pusher(client, sourceStore)
                 .push(new Pusher.Order(name, image.descriptor(), RegistryCredentials.anonymous()), _ -> {});
     }
 
@@ -80,7 +80,7 @@ class FaultTest {
             MemoryContent there = new MemoryContent();
             pull(reference(relay.host()), there);
             assertThat(relay.remainingCuts()).isZero();
-            assertThat(there.blobs.keySet()).isEqualTo(here.blobs.keySet());
+            assertThat(there.blobs.keySet()).isEqualTo(sourceStore.blobs.keySet());
         }
     }
 
@@ -92,7 +92,7 @@ class FaultTest {
         }
         MemoryContent there = new MemoryContent();
         pull(directReference(), there);
-        assertThat(there.blobs.keySet()).isEqualTo(here.blobs.keySet());
+        assertThat(there.blobs.keySet()).isEqualTo(sourceStore.blobs.keySet());
     }
 
     @Test
@@ -128,7 +128,7 @@ class FaultTest {
         for (Future<PulledImage> pull : pulls) {
             assertThat(pull.get().manifest().descriptor()).isEqualTo(image.descriptor());
         }
-        assertThat(there.writers.values()).allMatch(writers -> writers.get() == 1);
+        assertThat(there.writerCounts.values()).allMatch(writers -> writers.get() == 1);
     }
 
     @Test

@@ -151,7 +151,7 @@ class TransferTest {
         assertThatThrownBy(() -> puller.pull(order, _ -> {}))
                 .isInstanceOfSatisfying(
                         RegistryException.class,
-                        told -> assertThat(told.status()).isEqualTo(404))
+                        failure -> assertThat(failure.status()).isEqualTo(404))
                 .hasMessage("manifest for " + host + "/web:none not found: manifest unknown: manifest unknown");
         assertThatThrownBy(() -> puller.resolve(order)).hasMessage("manifest unknown: manifest unknown");
     }
@@ -164,7 +164,7 @@ class TransferTest {
         assertThatThrownBy(() -> puller.pull(order, _ -> {}))
                 .isInstanceOfSatisfying(
                         RegistryException.class,
-                        told -> assertThat(told.status()).isEqualTo(500))
+                        failure -> assertThat(failure.status()).isEqualTo(500))
                 .hasMessage("Get \"http://%s/v2/\": dial tcp %s: connect: connection refused".formatted(host, host));
     }
 

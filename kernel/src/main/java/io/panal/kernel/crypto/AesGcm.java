@@ -32,10 +32,10 @@ final class AesGcm extends CipherSpi {
     private byte[] key = {};
     private byte[] nonce = {};
     private boolean encrypts;
-    private boolean isReady;
+    private boolean isInitialized;
     /// Input of earlier updates. All input is processed at the end, because decrypted data is secret until its tag
     /// is verified.
-    private final ByteArrayOutputStream parts = new ByteArrayOutputStream(0);
+    private final ByteArrayOutputStream bufferedInput = new ByteArrayOutputStream(0);
 
     @Override
     protected void engineInit(int mode, Key secret, @Nullable AlgorithmParameterSpec parameters, SecureRandom random)
@@ -65,8 +65,8 @@ final class AesGcm extends CipherSpi {
         }
         key = bytes;
         encrypts = toEncrypt;
-        parts.reset();
-        isReady = true;
+        bufferedInput.reset();
+        isInitialized = true;
     }
 
     @Override
@@ -94,7 +94,7 @@ final class AesGcm extends CipherSpi {
     }
 
     private void checkReady() {
-        if (!isReady) {
+        if (!isInitialized) {
             throw new IllegalStateException("call init with a new nonce before each message");
         }
     }
@@ -102,7 +102,7 @@ final class AesGcm extends CipherSpi {
     @Override
     protected byte[] engineUpdate(byte[] input, int offset, int length) {
         checkReady();
-        parts.write(input, offset, length);
+        bufferedInput.write(input, offset, length);
         return new byte[0];
     }
 
@@ -152,12 +152,12 @@ final class AesGcm extends CipherSpi {
     /// @param output exactly as long as the result
     private void finish(MemorySegment last, MemorySegment output) throws AEADBadTagException {
         checkReady();
-        isReady = false;
+        isInitialized = false;
         MemorySegment input = last;
-        if (parts.size() > 0) {
-            parts.write(last.toArray(ValueLayout.JAVA_BYTE), 0, (int) last.byteSize());
-            input = MemorySegment.ofArray(parts.toByteArray());
-            parts.reset();
+        if (bufferedInput.size() > 0) {
+            bufferedInput.write(last.toArray(ValueLayout.JAVA_BYTE), 0, (int) last.byteSize());
+            input = MemorySegment.ofArray(bufferedInput.toByteArray());
+            bufferedInput.reset();
         }
         if (encrypts) {
             context.encrypt(input, output);
@@ -168,7 +168,7 @@ final class AesGcm extends CipherSpi {
 
     @Override
     protected int engineGetOutputSize(int length) {
-        int all = parts.size() + length;
+        int all = bufferedInput.size() + length;
         return encrypts ? all + TAG_BYTES : Math.max(0, all - TAG_BYTES);
     }
 

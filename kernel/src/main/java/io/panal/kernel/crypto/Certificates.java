@@ -33,10 +33,10 @@ import org.bouncycastle.util.IPAddress;
 /// Makes X.509 certificates with new keys of P-256.
 public final class Certificates {
     /// Before this program existed, so that no wrong clock makes a certificate of the future.
-    private static final Instant BEGIN = Instant.parse("2025-01-01T00:00:00Z");
+    private static final Instant NOT_BEFORE = Instant.parse("2025-01-01T00:00:00Z");
 
     /// RFC 5280, 4.1.2.5: no expiry.
-    public static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
+    public static final Instant NO_EXPIRY = Instant.parse("9999-12-31T23:59:59Z");
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private Certificates() {}
@@ -45,7 +45,7 @@ public final class Certificates {
         return issue(
                 name,
                 Optional.empty(),
-                NEVER,
+                NO_EXPIRY,
                 List.of(
                         Extension.create(Extension.basicConstraints, true, new BasicConstraints(0)),
                         Extension.create(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign))));
@@ -59,14 +59,14 @@ public final class Certificates {
 
     /// @param hosts names and IP addresses
     public static TlsContexts.CertifiedKey server(
-            Collection<String> hosts, TlsContexts.CertifiedKey authority, Instant end) throws IOException {
+            Collection<String> hosts, TlsContexts.CertifiedKey ca, Instant end) throws IOException {
         var names = new GeneralNames(hosts.stream()
                 .map(host ->
                         new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
                 .toArray(GeneralName[]::new));
         return issue(
                 "server",
-                Optional.of(authority),
+                Optional.of(ca),
                 end,
                 List.of(
                         Extension.create(
@@ -93,13 +93,13 @@ public final class Certificates {
             generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
             KeyPair keys = generator.generateKeyPair();
             var subject = new X500Principal("CN=" + name.replaceAll("[^\\w .-]", "_"));
-            Optional<X509Certificate> above =
+            Optional<X509Certificate> issuerCertificate =
                     issuer.map(signer -> signer.chain().getFirst());
             var identifiers = new JcaX509ExtensionUtils();
             var builder = new JcaX509v3CertificateBuilder(
-                            above.map(X509Certificate::getSubjectX500Principal).orElse(subject),
+                            issuerCertificate.map(X509Certificate::getSubjectX500Principal).orElse(subject),
                             new BigInteger(127, RANDOM).setBit(126),
-                            Date.from(BEGIN),
+                            Date.from(NOT_BEFORE),
                             Date.from(end),
                             subject,
                             keys.getPublic())
@@ -111,7 +111,7 @@ public final class Certificates {
                             Extension.authorityKeyIdentifier,
                             false,
                             identifiers.createAuthorityKeyIdentifier(
-                                    above.map(X509Certificate::getPublicKey).orElse(keys.getPublic())));
+                                    issuerCertificate.map(X509Certificate::getPublicKey).orElse(keys.getPublic())));
             for (Extension extension : extensions) {
                 builder.addExtension(extension);
             }

@@ -53,8 +53,8 @@ public final class ColdStartHandshake {
     /// @throws SSLPeerUnverifiedException if the certificate is for other names, with the docker client's message
     public static SSLSocket connect(SSLContext context, Socket plain, String host) throws IOException {
         SSLSocket socket = connectWithoutHostCheck(context, plain, host);
-        var shown = (X509Certificate) socket.getSession().getPeerCertificates()[0];
-        HostNames names = HostNames.of(shown);
+        var serverCertificate = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+        HostNames names = HostNames.of(serverCertificate);
         if (!names.matches(host)) {
             socket.close();
             throw new SSLPeerUnverifiedException("tls: failed to verify certificate: x509: " + names.mismatchMessage(host));

@@ -11,12 +11,12 @@ import java.lang.invoke.MethodHandle;
 
 /// OpenSSL's context of one AES-GCM cipher (`EVP_EncryptInit(3)`). The garbage collector frees it with this object.
 final class GcmContext {
-    private static final int GET_TAG = 0x10;
-    private static final int SET_TAG = 0x11;
+    private static final int EVP_CTRL_GCM_GET_TAG = 0x10;
+    private static final int EVP_CTRL_GCM_SET_TAG = 0x11;
     private static final int TAG_BYTES = 16;
 
-    private static final MethodHandle NEW = LibCrypto.function("EVP_CIPHER_CTX_new", FunctionDescriptor.of(ADDRESS));
-    private static final MethodHandle FREE =
+    private static final MethodHandle EVP_CIPHER_CTX_NEW = LibCrypto.function("EVP_CIPHER_CTX_new", FunctionDescriptor.of(ADDRESS));
+    private static final MethodHandle EVP_CIPHER_CTX_FREE =
             LibCrypto.function("EVP_CIPHER_CTX_free", FunctionDescriptor.ofVoid(ADDRESS));
     private static final MethodHandle INIT = LibCrypto.function(
             "EVP_CipherInit_ex",
@@ -25,7 +25,7 @@ final class GcmContext {
             "EVP_CipherUpdate", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS, JAVA_INT));
     private static final MethodHandle FINAL =
             LibCrypto.function("EVP_CipherFinal_ex", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS));
-    private static final MethodHandle CONTROL = LibCrypto.function(
+    private static final MethodHandle EVP_CIPHER_CTX_CTRL = LibCrypto.function(
             "EVP_CIPHER_CTX_ctrl", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS));
 
     private static final MemorySegment AES_128 = algorithm("EVP_aes_128_gcm");
@@ -35,11 +35,11 @@ final class GcmContext {
     private final MemorySegment context;
     /// OpenSSL writes the length of its output here. It always equals the input's length, because GCM buffers
     /// nothing.
-    private final MemorySegment written = MemorySegment.ofArray(new int[1]);
+    private final MemorySegment outputLength = MemorySegment.ofArray(new int[1]);
 
     GcmContext() {
         try {
-            context = ((MemorySegment) NEW.invokeExact()).reinterpret(Arena.ofAuto(), GcmContext::free);
+            context = ((MemorySegment) EVP_CIPHER_CTX_NEW.invokeExact()).reinterpret(Arena.ofAuto(), GcmContext::free);
         } catch (Throwable impossible) {
             throw LibCrypto.callFailure(impossible);
         }
@@ -47,7 +47,7 @@ final class GcmContext {
 
     private static void free(MemorySegment context) {
         try {
-            FREE.invokeExact(context);
+            EVP_CIPHER_CTX_FREE.invokeExact(context);
         } catch (Throwable impossible) {
             throw LibCrypto.callFailure(impossible);
         }
@@ -100,7 +100,7 @@ final class GcmContext {
                 int length = (int) Math.min(LibCrypto.PIECE, input.byteSize() - done);
                 MemorySegment into = output.byteSize() == 0 ? MemorySegment.NULL : output.asSlice(done, length);
                 LibCrypto.check("EVP_CipherUpdate", (int)
-                        UPDATE.invokeExact(context, into, written, input.asSlice(done, length), length));
+                        UPDATE.invokeExact(context, into, outputLength, input.asSlice(done, length), length));
             }
         } catch (Throwable impossible) {
             throw LibCrypto.callFailure(impossible);
@@ -112,9 +112,9 @@ final class GcmContext {
         long length = input.byteSize();
         update(withoutOverlap(input, output), output.asSlice(0, length));
         try {
-            LibCrypto.check("EVP_CipherFinal_ex", (int) FINAL.invokeExact(context, output.asSlice(length), written));
+            LibCrypto.check("EVP_CipherFinal_ex", (int) FINAL.invokeExact(context, output.asSlice(length), outputLength));
             LibCrypto.check("EVP_CTRL_GCM_GET_TAG", (int)
-                    CONTROL.invokeExact(context, GET_TAG, TAG_BYTES, output.asSlice(length)));
+                    EVP_CIPHER_CTX_CTRL.invokeExact(context, EVP_CTRL_GCM_GET_TAG, TAG_BYTES, output.asSlice(length)));
         } catch (Throwable impossible) {
             throw LibCrypto.callFailure(impossible);
         }
@@ -127,9 +127,9 @@ final class GcmContext {
         MemorySegment tag = MemorySegment.ofArray(input.asSlice(length).toArray(JAVA_BYTE));
         update(withoutOverlap(input, output).asSlice(0, length), output);
         try {
-            LibCrypto.check("EVP_CTRL_GCM_SET_TAG", (int) CONTROL.invokeExact(context, SET_TAG, TAG_BYTES, tag));
+            LibCrypto.check("EVP_CTRL_GCM_SET_TAG", (int) EVP_CIPHER_CTX_CTRL.invokeExact(context, EVP_CTRL_GCM_SET_TAG, TAG_BYTES, tag));
             // EVP_CipherFinal_ex writes nothing for GCM, but needs a valid pointer.
-            boolean isRight = (int) FINAL.invokeExact(context, tag, written) == 1;
+            boolean isRight = (int) FINAL.invokeExact(context, tag, outputLength) == 1;
             if (!isRight) {
                 output.fill((byte) 0);
             }

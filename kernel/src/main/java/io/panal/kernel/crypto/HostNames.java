@@ -16,8 +16,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 /// @param names the names of domains, in lower case
 /// @param addresses the addresses in the JDK's format
 record HostNames(List<String> names, List<InetAddress> addresses) {
-    private static final int DOMAIN = 2;
-    private static final int ADDRESS = 7;
+    private static final int SAN_TYPE_DNS_NAME = 2;
+    private static final int SAN_TYPE_IP_ADDRESS = 7;
 
     HostNames {
         names = List.copyOf(names);
@@ -31,9 +31,9 @@ record HostNames(List<String> names, List<InetAddress> addresses) {
             var alternatives = certificate.getSubjectAlternativeNames();
             for (List<?> alternative : alternatives == null ? List.<List<?>>of() : alternatives) {
                 int kind = (Integer) alternative.get(0);
-                if (kind == DOMAIN) {
+                if (kind == SAN_TYPE_DNS_NAME) {
                     names.add(String.valueOf(alternative.get(1)).toLowerCase(Locale.ROOT));
-                } else if (kind == ADDRESS) {
+                } else if (kind == SAN_TYPE_IP_ADDRESS) {
                     addresses.add(InetAddress.ofLiteral(String.valueOf(alternative.get(1))));
                 }
             }

@@ -20,7 +20,7 @@ final class LibCrypto {
     static final int PIECE = 256 << 10;
 
     private static final Linker LINKER = Linker.nativeLinker();
-    private static final Optional<SymbolLookup> NAMES = open("libcrypto.so.3");
+    private static final Optional<SymbolLookup> SYMBOLS = open("libcrypto.so.3");
 
     private LibCrypto() {}
 
@@ -33,12 +33,12 @@ final class LibCrypto {
     }
 
     static boolean isInstalled() {
-        return NAMES.isPresent();
+        return SYMBOLS.isPresent();
     }
 
-    /// @param shape result and arguments; each function returns 1 for success
-    static MethodHandle function(String name, FunctionDescriptor shape) {
-        return LINKER.downcallHandle(NAMES.orElseThrow().findOrThrow(name), shape, Linker.Option.critical(true));
+    /// @param descriptor result and arguments; each function returns 1 for success
+    static MethodHandle function(String name, FunctionDescriptor descriptor) {
+        return LINKER.downcallHandle(SYMBOLS.orElseThrow().findOrThrow(name), descriptor, Linker.Option.critical(true));
     }
 
     static void check(String function, int result) {

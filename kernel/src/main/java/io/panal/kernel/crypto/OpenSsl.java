@@ -25,16 +25,16 @@ public final class OpenSsl extends Provider {
     }
 
     private static final class Algorithm extends Service {
-        private final Supplier<Object> maker;
+        private final Supplier<Object> factory;
 
-        Algorithm(Provider provider, String type, String algorithm, Supplier<Object> maker) {
+        Algorithm(Provider provider, String type, String algorithm, Supplier<Object> factory) {
             super(provider, type, algorithm, OpenSsl.class.getName(), List.of(), Map.of());
-            this.maker = maker;
+            this.factory = factory;
         }
 
         @Override
         public Object newInstance(Object parameter) throws NoSuchAlgorithmException {
-            return maker.get();
+            return factory.get();
         }
     }
 }

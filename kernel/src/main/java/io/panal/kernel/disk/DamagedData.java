@@ -2,7 +2,7 @@ package io.panal.kernel.disk;
 
 /// Describes damaged data for a log.
 public final class DamagedData {
-    private static final int LONGEST_REASON = 300;
+    private static final int REASON_LENGTH_MAX = 300;
 
     private DamagedData() {}
 
@@ -10,6 +10,6 @@ public final class DamagedData {
     public static String reason(Exception failure) {
         String message = failure.getMessage() == null ? failure.toString() : failure.getMessage();
         String line = message.lines().findFirst().orElse("");
-        return line.substring(0, Math.min(line.length(), LONGEST_REASON));
+        return line.substring(0, Math.min(line.length(), REASON_LENGTH_MAX));
     }
 }

@@ -136,9 +136,9 @@ public record DurableFile(Path path) {
     }
 
     private static int checksum(byte[] content) {
-        var sum = new CRC32C();
-        sum.update(content);
-        return (int) sum.getValue();
+        var crc = new CRC32C();
+        crc.update(content);
+        return (int) crc.getValue();
     }
 
     /// Makes the names in a directory, or the content of a file, survive a power failure.

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /// Tells whether two processes mean the same file by a path. Equal host names or contents would not prove it.
 public final class PathIdentity {
-    private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
+    private static final Path BOOT_ID_FILE = Path.of("/proc/sys/kernel/random/boot_id");
 
     private PathIdentity() {}
 
@@ -15,15 +15,15 @@ public final class PathIdentity {
     ///
     /// @param path absolute
     public static String of(Path path) throws IOException {
-        Path there = path;
-        while (there.getParent() != null && !Files.exists(there)) {
-            there = there.getParent();
+        Path existingPath = path;
+        while (existingPath.getParent() != null && !Files.exists(existingPath)) {
+            existingPath = existingPath.getParent();
         }
         return "%s %s %s %s"
                 .formatted(
-                        Files.readString(BOOT).strip(),
-                        Files.getAttribute(there, "unix:dev"),
-                        Files.getAttribute(there, "unix:ino"),
-                        there);
+                        Files.readString(BOOT_ID_FILE).strip(),
+                        Files.getAttribute(existingPath, "unix:dev"),
+                        Files.getAttribute(existingPath, "unix:ino"),
+                        existingPath);
     }
 }

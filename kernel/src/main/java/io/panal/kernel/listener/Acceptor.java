@@ -19,14 +19,14 @@ public final class Acceptor implements Closeable {
     private static final System.Logger LOG = System.getLogger(Acceptor.class.getName());
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final int BACKLOG = 1024;
-    private static final int PIECE_BYTES = 32 << 10;
+    private static final int BUFFER_BYTES = 32 << 10;
     /// The memory of a connection that is relayed: two buffers and two threads.
-    public static final int RELAY_BYTES = 2 * PIECE_BYTES + (8 << 10);
+    public static final int RELAY_BYTES = 2 * BUFFER_BYTES + (8 << 10);
 
-    private final ServerSocketChannel listening;
+    private final ServerSocketChannel serverSocket;
     private final Budget budget;
     private final Handler handler;
-    private final Thread server = LastingThreads.virtual("accept").unstarted(this::acceptUntilClosed);
+    private final Thread acceptThread = LastingThreads.virtual("accept").unstarted(this::acceptUntilClosed);
     private final Map<SocketChannel, Thread> clients = new ConcurrentHashMap<>();
 
     /// Serves one connection, which is closed afterwards. The thread is interrupted if the client is displaced.
@@ -35,17 +35,17 @@ public final class Acceptor implements Closeable {
         void serve(SocketChannel client, Budget.Share share) throws IOException, InterruptedException;
     }
 
-    private Acceptor(ServerSocketChannel listening, Budget budget, Handler handler) {
-        this.listening = listening;
+    private Acceptor(ServerSocketChannel serverSocket, Budget budget, Handler handler) {
+        this.serverSocket = serverSocket;
         this.budget = budget;
         this.handler = handler;
     }
 
-    /// @param listening is bound; the acceptor closes it
+    /// @param serverSocket is bound; the acceptor closes it
     /// @param budget counts connections; several acceptors may share one
-    public static Acceptor start(ServerSocketChannel listening, Budget budget, Handler handler) {
-        var acceptor = new Acceptor(listening, budget, handler);
-        acceptor.server.start();
+    public static Acceptor start(ServerSocketChannel serverSocket, Budget budget, Handler handler) {
+        var acceptor = new Acceptor(serverSocket, budget, handler);
+        acceptor.acceptThread.start();
         return acceptor;
     }
 
@@ -62,20 +62,20 @@ public final class Acceptor implements Closeable {
     }
 
     public int port() {
-        return listening.socket().getLocalPort();
+        return serverSocket.socket().getLocalPort();
     }
 
     private void acceptUntilClosed() {
-        while (listening.isOpen()) {
+        while (serverSocket.isOpen()) {
             try {
-                SocketChannel client = listening.accept();
+                SocketChannel client = serverSocket.accept();
                 Budget.Share share = budget.take(Budget.source(client.getRemoteAddress()), 1, () -> disconnect(client));
                 Thread serving = Thread.ofVirtual().name("client").unstarted(() -> serve(client, share));
                 clients.put(client, serving);
                 serving.start();
             } catch (IOException failure) {
-                if (listening.isOpen()) {
-                    LOG.log(Level.WARNING, () -> "could not accept at=%s reason=%s".formatted(listening, failure));
+                if (serverSocket.isOpen()) {
+                    LOG.log(Level.WARNING, () -> "could not accept at=%s reason=%s".formatted(serverSocket, failure));
                     // The process may have no free descriptor; other connections may end soon.
                     LockSupport.parkNanos(RETRY_DELAY.toNanos());
                 }
@@ -88,7 +88,7 @@ public final class Acceptor implements Closeable {
                 client) {
             handler.serve(client, share);
         } catch (IOException failure) {
-            LOG.log(Level.DEBUG, () -> "connection ended at=%s reason=%s".formatted(listening, failure));
+            LOG.log(Level.DEBUG, () -> "connection ended at=%s reason=%s".formatted(serverSocket, failure));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
@@ -114,7 +114,7 @@ public final class Acceptor implements Closeable {
     }
 
     private static void copy(Socket from, Socket to, Budget.Share share) {
-        byte[] piece = new byte[PIECE_BYTES];
+        byte[] piece = new byte[BUFFER_BYTES];
         try {
             for (int count; (count = from.getInputStream().read(piece)) >= 0; share.touch()) {
                 to.getOutputStream().write(piece, 0, count);
@@ -140,10 +140,10 @@ public final class Acceptor implements Closeable {
     /// Frees the port, and closes all connections.
     @Override
     public void close() throws IOException {
-        listening.close();
+        serverSocket.close();
         try {
             // The port becomes free when the thread has left `accept`.
-            server.join();
+            acceptThread.join();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

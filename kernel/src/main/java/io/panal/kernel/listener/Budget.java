@@ -21,24 +21,24 @@ import org.jspecify.annotations.Nullable;
 public final class Budget {
     private static final int IPV6_NETWORK_BYTES = 8;
 
-    private final long most;
+    private final long capacity;
     private final long unitBytes;
     private final MemoryAccount.Claim memory;
     private final Map<Object, Source> sources = new HashMap<>();
-    private long sum;
+    private long totalAmount;
 
     private static final class Source {
         private final Set<Share> shares = new LinkedHashSet<>();
-        private long sum;
+        private long totalAmount;
     }
 
     /// Creates a budget that only counts connections.
-    public Budget(long most) {
-        this(most, 0, "connections");
+    public Budget(long capacity) {
+        this(capacity, 0, "connections");
     }
 
-    private Budget(long most, long unitBytes, String name) {
-        this.most = most;
+    private Budget(long capacity, long unitBytes, String name) {
+        this.capacity = capacity;
         this.unitBytes = unitBytes;
         this.memory = MemoryAccount.OF_DAEMON.open(new MemoryOwner(name, 100), "the buffers");
     }
@@ -77,37 +77,37 @@ public final class Budget {
 
     /// Displaces connections until this amount is free, or none is left.
     public synchronized void evictUntilFree(long amount) {
-        while (sum > 0 && !tryHold(sum + amount)) {
-            Source largest = Collections.max(sources.values(), Comparator.comparingLong(source -> source.sum));
-            Share lost = Collections.max(
+        while (totalAmount > 0 && !tryHold(totalAmount + amount)) {
+            Source largest = Collections.max(sources.values(), Comparator.comparingLong(source -> source.totalAmount));
+            Share victim = Collections.max(
                     largest.shares,
                     Comparator.<Share>comparingLong(share -> share.amount)
-                            .thenComparingLong(share -> -share.usedNanos));
-            boolean _ = lost.release();
-            lost.displace.run();
+                            .thenComparingLong(share -> -share.lastActiveNanos));
+            boolean _ = victim.release();
+            victim.onEviction.run();
         }
-        memory.resize(sum * unitBytes);
+        memory.resize(totalAmount * unitBytes);
     }
 
     private boolean tryHold(long amount) {
-        return amount <= most && memory.tryResize(amount * unitBytes, most * unitBytes / 4);
+        return amount <= capacity && memory.tryResize(amount * unitBytes, capacity * unitBytes / 4);
     }
 
     /// What one connection holds.
     public final class Share implements AutoCloseable {
         private final Object source;
-        private final Runnable displace;
+        private final Runnable onEviction;
         private long amount;
-        private volatile long usedNanos = System.nanoTime();
+        private volatile long lastActiveNanos = System.nanoTime();
 
         private Share(Object source, Runnable displace) {
             this.source = source;
-            this.displace = displace;
+            this.onEviction = displace;
         }
 
         /// Notes that the connection is not idle.
         public void touch() {
-            usedNanos = System.nanoTime();
+            lastActiveNanos = System.nanoTime();
         }
 
         /// Changes the amount, which may displace this connection too. Does nothing after the release.
@@ -115,8 +115,8 @@ public final class Budget {
             synchronized (Budget.this) {
                 Source account = sources.get(source);
                 if (account != null && account.shares.contains(this)) {
-                    account.sum += requested - amount;
-                    sum += requested - amount;
+                    account.totalAmount += requested - amount;
+                    totalAmount += requested - amount;
                     amount = requested;
                     evictUntilFree(0);
                 }
@@ -130,10 +130,10 @@ public final class Budget {
                 if (account == null || !account.shares.remove(this)) {
                     return false;
                 }
-                account.sum -= amount;
-                sum -= amount;
+                account.totalAmount -= amount;
+                totalAmount -= amount;
                 // The sum may still contain a request that was not granted.
-                boolean _ = tryHold(sum);
+                boolean _ = tryHold(totalAmount);
                 if (account.shares.isEmpty()) {
                     sources.remove(source);
                 }

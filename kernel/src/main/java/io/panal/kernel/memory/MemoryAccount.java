@@ -32,7 +32,7 @@ public final class MemoryAccount {
     private final Map<MemoryOwner, Usage> byOwner = new HashMap<>();
     private final List<Claim> queued = new ArrayList<>();
     private final List<Claim> admitted = new ArrayList<>();
-    private long tickets;
+    private long lastTicket;
     private long refusals;
     private Optional<Refusal> lastRefusal = Optional.empty();
 
@@ -193,7 +193,7 @@ public final class MemoryAccount {
                 if (held.bytes() > 0) {
                     throw new IllegalStateException("%s holds %d bytes and waits".formatted(purpose, held.bytes()));
                 }
-                ticket = ++tickets;
+                ticket = ++lastTicket;
                 queued.add(this);
                 try {
                     while (!tryAdmit(expectedBytes) && !end.isOver()) {
@@ -205,7 +205,7 @@ public final class MemoryAccount {
                 }
                 boolean _ = tryReserve(Math.min(expectedBytes, commonCapacityBytes - total.commonBytes));
                 if (expectedBytes > reserveShareBytes) {
-                    ticket = ++tickets;
+                    ticket = ++lastTicket;
                     admitted.add(this);
                     requeueOwner();
                 }
@@ -225,7 +225,7 @@ public final class MemoryAccount {
         private void requeueOwner() {
             for (Claim claim : queued) {
                 if (claim.owner.equals(owner)) {
-                    claim.ticket = ++tickets;
+                    claim.ticket = ++lastTicket;
                 }
             }
         }

@@ -43,7 +43,7 @@ final class ChainEvaluator {
     private final RulesetReader reader;
     private final IncomingSyn packet;
     private final int conntrackState;
-    private final Map<String, Set<Outcome>> evaluated = new HashMap<>();
+    private final Map<String, Set<Outcome>> outcomesByChain = new HashMap<>();
 
     ChainEvaluator(RulesetReader reader, IncomingSyn packet, int conntrackState) {
         this.reader = reader;
@@ -54,7 +54,7 @@ final class ChainEvaluator {
     /// Returns the possible outcomes of a chain. Its end counts as [Outcome#RETURNED].
     Set<Outcome> evaluateChain(String chain) throws IOException {
         // The first entry ends a loop, which a ruleset can seem to have if it changes while it is read.
-        Set<Outcome> known = evaluated.putIfAbsent(chain, Set.of(Outcome.DIVERTED));
+        Set<Outcome> known = outcomesByChain.putIfAbsent(chain, Set.of(Outcome.DIVERTED));
         if (known != null) {
             return known;
         }
@@ -66,7 +66,7 @@ final class ChainEvaluator {
             outcomes.addAll(evaluateRule(rule));
         }
         Set<Outcome> result = replace(outcomes, Outcome.NEXT_RULE, Outcome.RETURNED);
-        evaluated.put(chain, result);
+        outcomesByChain.put(chain, result);
         return result;
     }
 

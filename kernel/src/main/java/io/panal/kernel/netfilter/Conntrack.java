@@ -36,8 +36,8 @@ public final class Conntrack {
     private static final int IPV4_TARGET = 2;
     private static final int IPV6_SOURCE = 3;
     private static final int IPV6_TARGET = 4;
-    private static final int TCP = 1;
-    private static final int STATE = 1;
+    private static final int PROTOCOL_STATE_TCP = 1;
+    private static final int TCP_STATE = 1;
     private static final int TIME_WAIT = 7;
     private static final int NESTED = 0x8000;
 
@@ -71,11 +71,11 @@ public final class Conntrack {
     }
 
     /// The entries whose replies come from one of some addresses.
-    public static List<Connection> listByServer(Netlink netlink, Predicate<InetAddress> replying) throws IOException {
-        return list(netlink, each -> replying.test(each.server().getAddress()));
+    public static List<Connection> listByServer(Netlink netlink, Predicate<InetAddress> isServer) throws IOException {
+        return list(netlink, connection -> isServer.test(connection.server().getAddress()));
     }
 
-    public static List<Connection> list(Netlink netlink, Predicate<Connection> which) throws IOException {
+    public static List<Connection> list(Netlink netlink, Predicate<Connection> filter) throws IOException {
         List<Connection> connections = new ArrayList<>();
         // The count is per namespace and cheap, but a dump walks through the entries of all namespaces.
         if (netlink.queryNumber("count connections", SUBSYSTEM | GET_COUNT).equals(Optional.of(0))) {
@@ -84,7 +84,7 @@ public final class Conntrack {
         NetlinkMessage request = new NetlinkMessage("list connections", SUBSYSTEM | GET, 0);
         request.fixed8(0).fixed8(0).fixed16(0);
         for (NetlinkReply reply : netlink.dump(request)) {
-            parseConnection(reply.body().get(0), reply.attributes(4)).filter(which).ifPresent(connections::add);
+            parseConnection(reply.body().get(0), reply.attributes(4)).filter(filter).ifPresent(connections::add);
         }
         return connections;
     }
@@ -104,8 +104,8 @@ public final class Conntrack {
         }
         boolean isOpen = attributes
                 .children(PROTOCOL_STATE)
-                .flatMap(protocol -> protocol.children(TCP))
-                .flatMap(tcp -> tcp.bytes(STATE))
+                .flatMap(protocol -> protocol.children(PROTOCOL_STATE_TCP))
+                .flatMap(tcp -> tcp.bytes(TCP_STATE))
                 .filter(state -> state[0] < TIME_WAIT)
                 .isPresent();
         return Optional.of(new Connection(

@@ -15,14 +15,14 @@ import java.util.Arrays;
 public record Expression(String name, NetlinkMessage.Part data) {
     public static final int FIRST = 8;
     public static final int SECOND = 9;
-    private static final int NAME = 1;
-    private static final int VERDICT = 0;
-    private static final int NAME_BYTES = 16;
+    private static final int INTERFACE_NAME_REGISTER = 1;
+    private static final int VERDICT_REGISTER = 0;
+    private static final int INTERFACE_NAME_BYTES = 16;
 
     private static final int EQUAL = 0;
     private static final int NOT_EQUAL = 1;
     private static final int GO_TO = -4;
-    private static final int ZONE = 17;
+    private static final int CONNTRACK_ZONE_KEY = 17;
 
     /// Metadata of a packet; the numbers are the kernel's (`NFT_META_…`).
     public enum Meta {
@@ -58,7 +58,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
     public static final int STATE_INVALID = 1;
     public static final int STATE_NEW = 8;
     /// Established or related.
-    public static final int STATE_KNOWN = 2 | 4;
+    public static final int STATE_ESTABLISHED_OR_RELATED = 2 | 4;
     public static final int STATUS_SOURCE_CHANGED = 16;
     public static final int STATUS_DESTINATION_CHANGED = 32;
     public static final int FAMILY_IPV4 = 2;
@@ -97,7 +97,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
     /// different zones may have the same addresses and ports. Replies need no zone. Valid only before conntrack
     /// sees the packet.
     public static Expression assignOriginalZone(int register) {
-        return new Expression("ct", data -> data.big32(2, ZONE).number8(3, 0).big32(4, register));
+        return new Expression("ct", data -> data.big32(2, CONNTRACK_ZONE_KEY).number8(3, 0).big32(4, register));
     }
 
     public static Expression load(Base base, int offset, int bytes, int register) {
@@ -132,9 +132,9 @@ public record Expression(String name, NetlinkMessage.Part data) {
         return compare(register, NOT_EQUAL, value);
     }
 
-    private static Expression compare(int register, int how, byte[] value) {
+    private static Expression compare(int register, int operator, byte[] value) {
         return new Expression(
-                "cmp", data -> data.big32(1, register).big32(2, how).nest(3, right -> right.bytes(1, value)));
+                "cmp", data -> data.big32(1, register).big32(2, operator).nest(3, right -> right.bytes(1, value)));
     }
 
     /// Clears the bits that are not in the mask.
@@ -164,28 +164,28 @@ public record Expression(String name, NetlinkMessage.Part data) {
     }
 
     /// The packet came in by this interface, or by another one.
-    public static Expression[] incoming(boolean is, String device) {
-        return matchInterfaceName(6, is, device);
+    public static Expression[] incoming(boolean mustMatch, String device) {
+        return matchInterfaceName(6, mustMatch, device);
     }
 
     /// The packet leaves by this interface, or by another one.
-    public static Expression[] outgoing(boolean is, String device) {
-        return matchInterfaceName(7, is, device);
+    public static Expression[] outgoing(boolean mustMatch, String device) {
+        return matchInterfaceName(7, mustMatch, device);
     }
 
-    private static Expression[] matchInterfaceName(int key, boolean is, String device) {
-        return matchInterfaceName(key, is, interfaceName(device));
+    private static Expression[] matchInterfaceName(int metaKey, boolean mustMatch, String device) {
+        return matchInterfaceName(metaKey, mustMatch, interfaceName(device));
     }
 
     /// An interface's name as a register has it.
     public static byte[] interfaceName(String device) {
-        return Arrays.copyOf(device.getBytes(StandardCharsets.UTF_8), NAME_BYTES);
+        return Arrays.copyOf(device.getBytes(StandardCharsets.UTF_8), INTERFACE_NAME_BYTES);
     }
 
-    private static Expression[] matchInterfaceName(int key, boolean is, byte[] name) {
+    private static Expression[] matchInterfaceName(int metaKey, boolean mustMatch, byte[] name) {
         return new Expression[] {
-            new Expression("meta", data -> data.big32(1, NAME).big32(2, key)),
-            is ? equal(NAME, name) : notEqual(NAME, name)
+            new Expression("meta", data -> data.big32(1, INTERFACE_NAME_REGISTER).big32(2, metaKey)),
+            mustMatch ? equal(INTERFACE_NAME_REGISTER, name) : notEqual(INTERFACE_NAME_REGISTER, name)
         };
     }
 
@@ -197,9 +197,9 @@ public record Expression(String name, NetlinkMessage.Part data) {
     }
 
     /// The conntrack field has at least one of these bits, or none of them.
-    public static Expression[] hasBits(Connection what, int bits, boolean some) {
+    public static Expression[] hasBits(Connection field, int bits, boolean isAnySet) {
         return new Expression[] {
-            load(what, FIRST), and(FIRST, host32(bits)), some ? notEqual(FIRST, host32(0)) : equal(FIRST, host32(0))
+            load(field, FIRST), and(FIRST, host32(bits)), isAnySet ? notEqual(FIRST, host32(0)) : equal(FIRST, host32(0))
         };
     }
 
@@ -230,7 +230,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
 
     /// Looks up the register's value in a verdict map and applies the verdict.
     public static Expression dispatch(String map, int register) {
-        return lookUp(map, register, VERDICT);
+        return lookUp(map, register, VERDICT_REGISTER);
     }
 
     /// Continues only if a local socket would receive the packet.
@@ -253,15 +253,15 @@ public record Expression(String name, NetlinkMessage.Part data) {
     }
 
     /// Changes the destination address and port to the values of two registers.
-    public static Expression newDestination(int family, int address, int port) {
+    public static Expression newDestination(int family, int addressRegister, int portRegister) {
         return new Expression(
                 "nat",
-                data -> data.big32(1, 1).big32(2, family).big32(3, address).big32(5, port));
+                data -> data.big32(1, 1).big32(2, family).big32(3, addressRegister).big32(5, portRegister));
     }
 
     /// Changes the source address to the register's value. The port changes only if another connection uses it.
-    public static Expression newSource(int family, int address) {
-        return new Expression("nat", data -> data.big32(1, 0).big32(2, family).big32(3, address));
+    public static Expression newSource(int family, int addressRegister) {
+        return new Expression("nat", data -> data.big32(1, 0).big32(2, family).big32(3, addressRegister));
     }
 
     /// Changes the source address to that of the outgoing interface.
@@ -286,7 +286,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
     public static Expression goTo(String chain) {
         return new Expression(
                 "immediate",
-                data -> data.big32(1, VERDICT)
+                data -> data.big32(1, VERDICT_REGISTER)
                         .nest(
                                 2,
                                 value -> value.nest(
@@ -296,7 +296,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
     private static Expression verdict(int code) {
         return new Expression(
                 "immediate",
-                data -> data.big32(1, VERDICT).nest(2, value -> value.nest(2, verdict -> verdict.big32(1, code))));
+                data -> data.big32(1, VERDICT_REGISTER).nest(2, value -> value.nest(2, verdict -> verdict.big32(1, code))));
     }
 
     public static Expression resetConnection() {

@@ -97,22 +97,22 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
 
     /// The chains that a packet passes if no rule decides it, from this one to the one in which the default begins.
     public List<String> defaultPath() {
-        List<String> way = new ArrayList<>(List.of(name.chain()));
+        List<String> path = new ArrayList<>(List.of(name.chain()));
         while (true) {
-            List<Rule> rules = rules(way.getLast());
+            List<Rule> rules = rules(path.getLast());
             OptionalInt drop = indexOfCatchAllDrop(rules);
             if (drop.isEmpty() || isDefaultRule(rules.get(drop.getAsInt()), Reach.ALL)) {
-                return way;
+                return path;
             }
-            way.add(rules.get(drop.getAsInt()).target());
+            path.add(rules.get(drop.getAsInt()).target());
         }
     }
 
     /// Whether the end of the [#defaultPath] also drops packets that an administrator has chosen to send there.
     public boolean endsInExplicitDrop() {
-        List<String> way = defaultPath();
-        return way.contains(DOCKER_USER)
-                || jumps().anyMatch(jump -> jump.reach() != Reach.ALL && way.contains(jump.target()));
+        List<String> path = defaultPath();
+        return path.contains(DOCKER_USER)
+                || jumps().anyMatch(jump -> jump.reach() != Reach.ALL && path.contains(jump.target()));
     }
 
     /// The rules that a packet passes before the default drops it.
@@ -160,7 +160,7 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
                     case DROP, REJECT -> true;
                     case JUMP ->
                         rules(rule.target()).stream()
-                                .takeWhile(each -> each.verdict() != Verdict.RETURN)
+                                .takeWhile(targetRule -> targetRule.verdict() != Verdict.RETURN)
                                 .anyMatch(this::dropsAll);
                     case NONE, RETURN, OTHER -> false;
                 };
@@ -177,7 +177,7 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
             case REJECT -> reach != Reach.SOME;
             case JUMP ->
                 !rule.target().equals(DOCKER_USER)
-                        && rules(rule.target()).stream().allMatch(each -> isDefaultRule(each, reach));
+                        && rules(rule.target()).stream().allMatch(targetRule -> isDefaultRule(targetRule, reach));
             case RETURN, OTHER -> false;
         };
     }

@@ -29,7 +29,7 @@ public final class FilterChains {
     private static final int GO_TO = -4;
     private static final int RETURN = -5;
     /// By the keys `nfproto`, `l4proto` and `pkttype`.
-    private static final Map<Integer, Reach> REACH_OF_KEYS = Map.of(15, Reach.IPV4, 16, Reach.BROAD, 19, Reach.BROAD);
+    private static final Map<Integer, Reach> REACH_BY_META_KEY = Map.of(15, Reach.IPV4, 16, Reach.BROAD, 19, Reach.BROAD);
 
     private FilterChains() {}
 
@@ -40,13 +40,13 @@ public final class FilterChains {
         for (NetlinkReply reply : netlink.dump(request.fixed8(0).fixed8(0).fixed16(0))) {
             Attributes chain = reply.attributes(4);
             Optional<Nftables.Family> family = Arrays.stream(Nftables.Family.values())
-                    .filter(each -> each != Nftables.Family.NETDEV
-                            && each != Nftables.Family.BRIDGE
-                            && each.number() == reply.body().get(0))
+                    .filter(candidate -> candidate != Nftables.Family.NETDEV
+                            && candidate != Nftables.Family.BRIDGE
+                            && candidate.number() == reply.body().get(0))
                     .findFirst();
             Optional<Integer> number = chain.children(4).flatMap(hook -> hook.big32(1));
             Optional<Nftables.Hook> hook = Stream.of(Nftables.Hook.INPUT, Nftables.Hook.FORWARD)
-                    .filter(each -> number.equals(Optional.of(each.number())))
+                    .filter(candidate -> number.equals(Optional.of(candidate.number())))
                     .findFirst();
             if (family.isPresent() && hook.isPresent() && chain.text(7).equals(Optional.of("filter"))) {
                 var name = new FilterChain.Name(
@@ -58,9 +58,9 @@ public final class FilterChains {
         return found;
     }
 
-    private static Map<String, List<Rule>> readTableRules(Netlink netlink, FilterChain.Name of) throws IOException {
+    private static Map<String, List<Rule>> readTableRules(Netlink netlink, FilterChain.Name baseChain) throws IOException {
         NetlinkMessage request = new NetlinkMessage("list rules", Nftables.SUBSYSTEM | GET_RULE, 0);
-        request.fixed8(of.family().number()).fixed8(0).fixed16(0).text(1, of.table());
+        request.fixed8(baseChain.family().number()).fixed8(0).fixed16(0).text(1, baseChain.table());
         Map<String, List<Rule>> chains = new HashMap<>();
         for (NetlinkReply reply : netlink.dump(request)) {
             Attributes rule = reply.attributes(4);
@@ -100,7 +100,7 @@ public final class FilterChains {
             case "counter", "log", "reject", "immediate", "target" -> Reach.ALL;
             case "limit" -> Reach.BROAD;
             case "cmp" -> equalsIpv4(data) ? Reach.IPV4 : Reach.BROAD;
-            case "meta" -> REACH_OF_KEYS.getOrDefault(data.big32(2).orElse(0), Reach.SOME);
+            case "meta" -> REACH_BY_META_KEY.getOrDefault(data.big32(2).orElse(0), Reach.SOME);
             case "match" -> data.text(1).equals(Optional.of("comment")) ? Reach.ALL : Reach.SOME;
             default -> Reach.SOME;
         };

@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
 /// Source: `linux/netfilter/xt_tcpudp.h`, `xt_multiport.h`, `xt_conntrack.h`.
 final class IptablesMatches {
     private static final int DESTINATION_PORTS = 1;
-    private static final int BY_STATE = 1;
+    private static final int MATCH_STATE_FLAG = 1;
     private static final int STATE_ALIAS = 1 << 13;
 
     private IptablesMatches() {}
@@ -52,8 +52,8 @@ final class IptablesMatches {
 
     private static Match matchConntrack(ByteBuffer options, int state) {
         int criteria = options.getChar(146) & ~STATE_ALIAS;
-        boolean isInverted = (options.getChar(148) & BY_STATE) != 0;
+        boolean isInverted = (options.getChar(148) & MATCH_STATE_FLAG) != 0;
         int states = options.getChar(150);
-        return criteria == BY_STATE ? Match.of((states & state) != 0).invertIf(isInverted) : Match.MAYBE;
+        return criteria == MATCH_STATE_FLAG ? Match.of((states & state) != 0).invertIf(isInverted) : Match.MAYBE;
     }
 }

@@ -37,14 +37,14 @@ public final class LegacyIptables {
     private static final int NAME_BYTES = 32;
     private static final int INFO_BYTES = 84;
     private static final int ENTRIES_OFFSET = 40;
-    private static final int INPUT_POLICY = 60;
-    private static final int FORWARD_POLICY = 64;
-    private static final int SIZE = 80;
+    private static final int INPUT_POLICY_OFFSET = 60;
+    private static final int FORWARD_POLICY_OFFSET = 64;
+    private static final int TABLE_SIZE_OFFSET = 80;
     private static final int TARGET_HEADER_BYTES = 32;
 
     private static final Pattern RULE = Pattern.compile("-A (?<chain>\\S+)(?<match>.*?)(?: -[jg] (?<target>\\S+).*)?");
     private static final Pattern COMMENT = Pattern.compile(" -m comment --comment (\"(\\\\.|[^\"])*+\"|\\S+)");
-    private static final Pattern BROAD = Pattern.compile("( (-p|-m limit --limit|--limit-burst) \\S+)+");
+    private static final Pattern PROTOCOL_OR_RATE_MATCH = Pattern.compile("( (-p|-m limit --limit|--limit-burst) \\S+)+");
 
     private static final MethodHandle GET_OPTION = Bindings.bind(
             "getsockopt", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
@@ -57,16 +57,16 @@ public final class LegacyIptables {
         IPV6(Nftables.Family.IPV6, 41, "ip6_tables_names", 140);
 
         private final Nftables.Family family;
-        private final int level;
-        private final String names;
+        private final int socketOptionLevel;
+        private final String tableNamesFile;
         /// Offset in an entry of its target's offset.
-        private final int offsets;
+        private final int targetOffsetPosition;
 
-        Family(Nftables.Family family, int level, String names, int offsets) {
+        Family(Nftables.Family family, int socketOptionLevel, String tableNamesFile, int targetOffsetPosition) {
             this.family = family;
-            this.level = level;
-            this.names = names;
-            this.offsets = offsets;
+            this.socketOptionLevel = socketOptionLevel;
+            this.tableNamesFile = tableNamesFile;
+            this.targetOffsetPosition = targetOffsetPosition;
         }
     }
 
@@ -79,7 +79,7 @@ public final class LegacyIptables {
     public static List<TableFingerprint> readFingerprints() throws IOException {
         List<TableFingerprint> shapes = new ArrayList<>();
         for (Family family : Family.values()) {
-            Path names = Path.of("/proc/thread-self/net", family.names);
+            Path names = Path.of("/proc/thread-self/net", family.tableNamesFile);
             if (Files.exists(names) && Files.readAllLines(names).contains(FILTER)) {
                 shapes.add(readFingerprint(family));
             }
@@ -91,15 +91,15 @@ public final class LegacyIptables {
         int descriptor = Sockets.packetSocket(family.family.number());
         try {
             ByteBuffer info = queryFilterTable(descriptor, family, GET_INFO, ByteBuffer.allocate(INFO_BYTES));
-            int size = info.getInt(SIZE);
+            int size = info.getInt(TABLE_SIZE_OFFSET);
             ByteBuffer request = ByteBuffer.allocate(ENTRIES_OFFSET + size).order(ByteOrder.nativeOrder());
             ByteBuffer entries = queryFilterTable(descriptor, family, GET_ENTRIES, request.putInt(NAME_BYTES, size))
                     .slice(ENTRIES_OFFSET, size)
                     .order(ByteOrder.nativeOrder());
             List<Integer> layout = new ArrayList<>(List.of(size));
-            for (int policy : List.of(info.getInt(INPUT_POLICY), info.getInt(FORWARD_POLICY))) {
+            for (int policy : List.of(info.getInt(INPUT_POLICY_OFFSET), info.getInt(FORWARD_POLICY_OFFSET))) {
                 layout.add(policy);
-                layout.add(entries.getInt(policy + entries.getShort(policy + family.offsets) + TARGET_HEADER_BYTES));
+                layout.add(entries.getInt(policy + entries.getShort(policy + family.targetOffsetPosition) + TARGET_HEADER_BYTES));
             }
             return new TableFingerprint(family.family, List.copyOf(layout));
         } finally {
@@ -141,7 +141,7 @@ public final class LegacyIptables {
         if (match.isEmpty()) {
             return FilterChain.Reach.ALL;
         }
-        return BROAD.matcher(match).matches() ? FilterChain.Reach.BROAD : FilterChain.Reach.SOME;
+        return PROTOCOL_OR_RATE_MATCH.matcher(match).matches() ? FilterChain.Reach.BROAD : FilterChain.Reach.SOME;
     }
 
     /// @param target the target of iptables, unless it is a chain
@@ -163,7 +163,7 @@ public final class LegacyIptables {
             value.copyFrom(MemorySegment.ofBuffer(request));
             MemorySegment length = arena.allocateFrom(JAVA_INT, request.capacity());
             Bindings.call("read the filter table of iptables-legacy", (_, state) ->
-                    (int) GET_OPTION.invokeExact(state, descriptor, family.level, option, value, length));
+                    (int) GET_OPTION.invokeExact(state, descriptor, family.socketOptionLevel, option, value, length));
             return ByteBuffer.wrap(value.toArray(ValueLayout.JAVA_BYTE)).order(ByteOrder.nativeOrder());
         }
     }

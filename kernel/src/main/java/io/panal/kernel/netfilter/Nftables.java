@@ -34,8 +34,8 @@ public final class Nftables {
 
     private static final int CREATE = 0x400;
     private static final int APPEND = 0x800;
-    private static final int MAP = 8;
-    private static final int TIMEOUT = 16;
+    private static final int SET_FLAG_MAP = 8;
+    private static final int SET_FLAG_TIMEOUT = 16;
     private static final int TYPE_VERDICT = 0xffffff00;
     private static final int GOTO = -4;
     private static final int ELEMENTS_PER_MESSAGE = 500;
@@ -120,7 +120,7 @@ public final class Nftables {
         }
 
         private static int number(List<Type> types) {
-            return types.stream().mapToInt(type -> type.number).reduce(0, (all, each) -> all << 6 | each);
+            return types.stream().mapToInt(type -> type.number).reduce(0, (combined, typeNumber) -> combined << 6 | typeNumber);
         }
 
         private static int bytes(List<Type> types) {
@@ -250,7 +250,7 @@ public final class Nftables {
 
     /// Adds a set whose elements the kernel removes when their time is over.
     public Nftables expiringSet(String name, Type key) {
-        newSet(name, List.of(key)).big32(3, TIMEOUT);
+        newSet(name, List.of(key)).big32(3, SET_FLAG_TIMEOUT);
         return this;
     }
 
@@ -272,7 +272,7 @@ public final class Nftables {
 
     public Nftables map(String name, List<Field> key, List<Field> value) {
         newSet(name, Field.types(key))
-                .big32(3, MAP)
+                .big32(3, SET_FLAG_MAP)
                 .big32(6, Type.number(Field.types(value)))
                 .big32(7, Type.bytes(Field.types(value)))
                 .bytes(13, Field.userData(key, value));
@@ -281,7 +281,7 @@ public final class Nftables {
 
     /// Adds a map from keys to chains.
     public Nftables verdictMap(String name, Type... key) {
-        newSet(name, List.of(key)).big32(3, MAP).big32(6, TYPE_VERDICT).big32(7, 0);
+        newSet(name, List.of(key)).big32(3, SET_FLAG_MAP).big32(6, TYPE_VERDICT).big32(7, 0);
         return this;
     }
 

@@ -13,12 +13,12 @@ final class Registers {
     static final int SOURCE = -2;
 
     private static final int UNKNOWN = -1;
-    private static final int BYTES = 80;
-    private static final int WIDE_BYTES = 16;
+    private static final int ALL_REGISTERS_BYTES = 80;
+    private static final int WIDE_REGISTER_BYTES = 16;
     private static final byte LOOPBACK4 = 127;
     private static final InetAddress LOOPBACK6 = InetAddress.ofLiteral("::1");
 
-    private final int[] cells = unknownCells(BYTES);
+    private final int[] cells = unknownCells(ALL_REGISTERS_BYTES);
 
     static int[] unknownCells(int length) {
         return IntStream.range(0, length).map(_ -> UNKNOWN).toArray();
@@ -30,7 +30,7 @@ final class Registers {
 
     /// Registers 1 to 4 have 16 bytes, and overlap those of four bytes that begin with [Expression#FIRST].
     private static int offset(int register) {
-        return register < Expression.FIRST ? WIDE_BYTES * register : WIDE_BYTES + 4 * (register - Expression.FIRST);
+        return register < Expression.FIRST ? WIDE_REGISTER_BYTES * register : WIDE_REGISTER_BYTES + 4 * (register - Expression.FIRST);
     }
 
     /// Stores a value, padded with zeros to whole registers.
@@ -41,7 +41,7 @@ final class Registers {
 
     /// Marks a register and all later ones as unknown.
     void forgetFrom(int register) {
-        Arrays.fill(cells, offset(register), BYTES, UNKNOWN);
+        Arrays.fill(cells, offset(register), ALL_REGISTERS_BYTES, UNKNOWN);
     }
 
     /// Returns a register's bytes; empty unless all are known.

@@ -40,8 +40,8 @@ public record TableContent(Map<String, List<String>> parts) {
     public static Optional<TableContent> read(Netlink netlink, Nftables.Family family, String table)
             throws IOException {
         Map<String, List<String>> parts = new TreeMap<>();
-        for (NetlinkReply.Attributes each : dumpObjects(netlink, family, table, GET_TABLE)) {
-            parts.put("table " + table, List.of(hex(each, 2)));
+        for (NetlinkReply.Attributes tableAttributes : dumpObjects(netlink, family, table, GET_TABLE)) {
+            parts.put("table " + table, List.of(hex(tableAttributes, 2)));
         }
         if (parts.isEmpty()) {
             return Optional.empty();
@@ -110,23 +110,23 @@ public record TableContent(Map<String, List<String>> parts) {
                 .filter(name -> name.startsWith("chain ") || name.startsWith("rules of "))
                 .forEach(names::add);
         for (String name : names) {
-            List<String> mine = parts.get(name);
-            List<String> other = expected.parts.get(name);
-            if (mine == null) {
+            List<String> actualPart = parts.get(name);
+            List<String> expectedPart = expected.parts.get(name);
+            if (actualPart == null) {
                 differences.add(name + " missing");
-            } else if (other == null) {
+            } else if (expectedPart == null) {
                 differences.add(name + " added");
-            } else if (!mine.equals(other)) {
-                differences.add(name + " changed: " + summarizeDifference(mine, other));
+            } else if (!actualPart.equals(expectedPart)) {
+                differences.add(name + " changed: " + summarizeDifference(actualPart, expectedPart));
             }
         }
         return differences;
     }
 
-    private static String summarizeDifference(List<String> mine, List<String> expected) {
+    private static String summarizeDifference(List<String> actual, List<String> expected) {
         Set<String> missing = new HashSet<>(expected);
-        mine.forEach(missing::remove);
-        Set<String> added = new HashSet<>(mine);
+        actual.forEach(missing::remove);
+        Set<String> added = new HashSet<>(actual);
         expected.forEach(added::remove);
         return "%d missing, %d added".formatted(missing.size(), added.size());
     }

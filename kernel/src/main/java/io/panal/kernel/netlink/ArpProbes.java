@@ -21,13 +21,13 @@ import java.util.Optional;
 ///
 /// Source: RFC 5227, 2.1.1; packet(7).
 public final class ArpProbes implements Closeable {
-    private static final short ARP = 0x0806;
+    private static final short ETHER_TYPE_ARP = 0x0806;
     private static final int ETHERNET_BYTES = 14;
-    private static final int FRAME_BYTES = 42;
-    private static final int SENDER = 22;
-    private static final int SENDER_ADDRESS = 28;
+    private static final int ARP_FRAME_BYTES = 42;
+    private static final int SENDER_MAC_OFFSET = 22;
+    private static final int SENDER_IP_OFFSET = 28;
     private static final HexFormat MAC = HexFormat.ofDelimiter(":");
-    private static final byte[] EVERYBODY = {-1, -1, -1, -1, -1, -1};
+    private static final byte[] BROADCAST_MAC = {-1, -1, -1, -1, -1, -1};
 
     private final int descriptor;
     private final Inet4Address address;
@@ -57,7 +57,7 @@ public final class ArpProbes implements Closeable {
     }
 
     private static int openSocketAndProbe(int link, Inet4Address address, byte[] mac) throws IOException {
-        int descriptor = Sockets.frameSocket(ARP, link);
+        int descriptor = Sockets.frameSocket(ETHER_TYPE_ARP, link);
         try {
             Sockets.send(descriptor, buildProbeFrame(address, mac));
             return descriptor;
@@ -69,17 +69,17 @@ public final class ArpProbes implements Closeable {
 
     /// The sender's IP address is zero, so that no receiver changes its ARP table.
     private static byte[] buildProbeFrame(Inet4Address address, byte[] mac) {
-        return ByteBuffer.allocate(FRAME_BYTES)
-                .put(EVERYBODY)
+        return ByteBuffer.allocate(ARP_FRAME_BYTES)
+                .put(BROADCAST_MAC)
                 .put(mac)
-                .putShort(ARP)
+                .putShort(ETHER_TYPE_ARP)
                 .putShort((short) 1)
                 .putShort((short) 0x0800)
                 .put((byte) 6)
                 .put((byte) 4)
                 .putShort((short) 1)
                 .put(mac)
-                .position(FRAME_BYTES - 4)
+                .position(ARP_FRAME_BYTES - 4)
                 .put(address.getAddress())
                 .array();
     }
@@ -93,8 +93,8 @@ public final class ArpProbes implements Closeable {
                     length >= 0;
                     length = Sockets.receiveNow(descriptor, frame)) {
                 byte[] bytes = frame.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE);
-                if (length >= FRAME_BYTES && claimsProbedAddress(bytes) && !isLocalMac(MAC.formatHex(bytes, SENDER, SENDER + 6))) {
-                    conflicting = Optional.of(MAC.formatHex(bytes, SENDER, SENDER + 6));
+                if (length >= ARP_FRAME_BYTES && claimsProbedAddress(bytes) && !isLocalMac(MAC.formatHex(bytes, SENDER_MAC_OFFSET, SENDER_MAC_OFFSET + 6))) {
+                    conflicting = Optional.of(MAC.formatHex(bytes, SENDER_MAC_OFFSET, SENDER_MAC_OFFSET + 6));
                 }
             }
         }
@@ -102,7 +102,7 @@ public final class ArpProbes implements Closeable {
     }
 
     private boolean claimsProbedAddress(byte[] frame) {
-        return Arrays.equals(frame, SENDER_ADDRESS, SENDER_ADDRESS + 4, address.getAddress(), 0, 4);
+        return Arrays.equals(frame, SENDER_IP_OFFSET, SENDER_IP_OFFSET + 4, address.getAddress(), 0, 4);
     }
 
     /// Each interface of this host in the same segment replies for all of the host's addresses.

@@ -20,35 +20,35 @@ public final class Links {
     static final int EXCLUSIVE = 0x200;
     static final int REPLACE = 0x100;
 
-    private static final int NEW = 16;
-    private static final int DELETE = 17;
-    private static final int GET = 18;
-    private static final int SET = 19;
+    private static final int RTM_NEWLINK = 16;
+    private static final int RTM_DELLINK = 17;
+    private static final int RTM_GETLINK = 18;
+    private static final int RTM_SETLINK = 19;
 
-    private static final int ADDRESS = 1;
-    private static final int NAME = 3;
-    private static final int MTU = 4;
-    private static final int MASTER = 10;
-    private static final int PROTINFO = 12;
-    private static final int LINK_INFO = 18;
-    private static final int ALIAS = 20;
-    private static final int GROUP = 27;
+    private static final int IFLA_ADDRESS = 1;
+    private static final int IFLA_IFNAME = 3;
+    private static final int IFLA_MTU = 4;
+    private static final int IFLA_MASTER = 10;
+    private static final int IFLA_PROTINFO = 12;
+    private static final int IFLA_LINKINFO = 18;
+    private static final int IFLA_IFALIAS = 20;
+    private static final int IFLA_GROUP = 27;
     private static final int REMOVAL_GROUP = 0x70616e;
-    private static final int PER_FAMILY = 26;
+    private static final int IFLA_AF_SPEC = 26;
     private static final int AF_INET6 = 10;
-    private static final int ADDRESS_MODE = 8;
-    private static final int NO_ADDRESS = 1;
-    private static final int NAMESPACE = 28;
-    private static final int DETAILS = 29;
-    private static final int WITHOUT_COUNTERS = 8;
+    private static final int IFLA_INET6_ADDR_GEN_MODE = 8;
+    private static final int IN6_ADDR_GEN_MODE_NONE = 1;
+    private static final int IFLA_NET_NS_FD = 28;
+    private static final int IFLA_EXT_MASK = 29;
+    private static final int RTEXT_FILTER_SKIP_STATS = 8;
     private static final int INFO_KIND = 1;
     private static final int INFO_DATA = 2;
     private static final int VETH_PEER = 1;
 
-    private static final int LOWER = 5;
+    private static final int IFLA_LINK = 5;
     private static final int VLAN_ID = 1;
     private static final int CHILD_MODE = 1;
-    private static final int CHILD_FLAGS = 2;
+    private static final int IPVLAN_FLAGS = 2;
 
     private static final int BRIDGE_AGEING = 4;
     private static final int BRIDGE_STP = 5;
@@ -67,11 +67,11 @@ public final class Links {
     /// each inner connection. 256 are enough to use all queues of a network card.
     private static final int FIRST_SOURCE_PORT = 49_152;
 
-    private static final int SOURCE_PORTS = 256;
+    private static final int SOURCE_PORT_COUNT = 256;
 
     private static final int XFRM_LOWER = 1;
     private static final int XFRM_INTERFACE_ID = 2;
-    private static final int LOOPBACK = 1;
+    private static final int LOOPBACK_INDEX = 1;
 
     private static final int PORT_HAIRPIN = 4;
     private static final int PORT_LEARNING = 8;
@@ -93,31 +93,31 @@ public final class Links {
     ///
     /// @param mac such as `02:42:0a:00:00:02`
     public record NamespaceLink(String name, String mac) {
-        private static final HexFormat COLONS = HexFormat.ofDelimiter(":");
+        private static final HexFormat MAC_FORMAT = HexFormat.ofDelimiter(":");
 
         /// Derives the MAC [from an address][Links#macOf].
         public static NamespaceLink of(String name, InetAddress address) {
-            return new NamespaceLink(name, COLONS.formatHex(macOf(address)));
+            return new NamespaceLink(name, MAC_FORMAT.formatHex(macOf(address)));
         }
 
         private byte[] macBytes() {
-            return COLONS.parseHex(mac);
+            return MAC_FORMAT.parseHex(mac);
         }
     }
 
     /// All interfaces of the socket's namespace, in the kernel's order.
     public static List<Link> list(Netlink netlink) throws IOException {
-        NetlinkMessage request = new NetlinkMessage("list links", GET, 0);
-        header(request, 0, 0, 0).number32(DETAILS, WITHOUT_COUNTERS);
+        NetlinkMessage request = new NetlinkMessage("list links", RTM_GETLINK, 0);
+        header(request, 0, 0, 0).number32(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
         return netlink.dump(request).stream().map(Links::parseLink).toList();
     }
 
     /// The MACs of all interfaces that have one.
     public static List<byte[]> macs(Netlink netlink) throws IOException {
-        NetlinkMessage request = new NetlinkMessage("list links", GET, 0);
-        header(request, 0, 0, 0).number32(DETAILS, WITHOUT_COUNTERS);
+        NetlinkMessage request = new NetlinkMessage("list links", RTM_GETLINK, 0);
+        header(request, 0, 0, 0).number32(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
         return netlink.dump(request).stream()
-                .flatMap(reply -> reply.attributes(HEADER_BYTES).bytes(ADDRESS).stream())
+                .flatMap(reply -> reply.attributes(HEADER_BYTES).bytes(IFLA_ADDRESS).stream())
                 .toList();
     }
 
@@ -125,7 +125,7 @@ public final class Links {
     public static Optional<String> kind(Netlink netlink, String name) throws IOException {
         return netlink.query(findByNameRequest(name)).stream()
                 .findFirst()
-                .flatMap(reply -> reply.attributes(HEADER_BYTES).children(LINK_INFO))
+                .flatMap(reply -> reply.attributes(HEADER_BYTES).children(IFLA_LINKINFO))
                 .flatMap(info -> info.text(INFO_KIND));
     }
 
@@ -141,15 +141,15 @@ public final class Links {
         if (index == 0) {
             return Optional.empty();
         }
-        NetlinkMessage request = new NetlinkMessage("find link " + index, GET, 0);
-        header(request, 0, index, 0).number32(DETAILS, WITHOUT_COUNTERS).ignoreErrors(KernelException.ENODEV);
+        NetlinkMessage request = new NetlinkMessage("find link " + index, RTM_GETLINK, 0);
+        header(request, 0, index, 0).number32(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS).ignoreErrors(KernelException.ENODEV);
         return netlink.query(request).stream().map(Links::parseLink).findFirst();
     }
 
     private static NetlinkMessage findByNameRequest(String name) {
-        return header(new NetlinkMessage("find link " + name, GET, 0), 0, 0, 0)
-                .text(NAME, name)
-                .number32(DETAILS, WITHOUT_COUNTERS)
+        return header(new NetlinkMessage("find link " + name, RTM_GETLINK, 0), 0, 0, 0)
+                .text(IFLA_IFNAME, name)
+                .number32(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS)
                 .ignoreErrors(KernelException.ENODEV);
     }
 
@@ -162,19 +162,19 @@ public final class Links {
         NetlinkReply.Attributes attributes = reply.attributes(HEADER_BYTES);
         return new Link(
                 reply.body().getInt(4),
-                attributes.text(NAME).orElse(""),
-                attributes.number32(MTU).orElse(0),
+                attributes.text(IFLA_IFNAME).orElse(""),
+                attributes.number32(IFLA_MTU).orElse(0),
                 (reply.body().getInt(8) & FLAG_UP) != 0,
-                attributes.number32(MASTER).orElse(0),
-                attributes.text(ALIAS).orElse(""));
+                attributes.number32(IFLA_MASTER).orElse(0),
+                attributes.text(IFLA_IFALIAS).orElse(""));
     }
 
     /// Creates a bridge without STP, ageing and multicast snooping, and sets it up.
     public static NetlinkMessage bridge(String name, int mtu) {
-        NetlinkMessage message = new NetlinkMessage("create bridge " + name, NEW, CREATE | EXCLUSIVE);
-        header(message, 0, 0, FLAG_UP).text(NAME, name).number32(MTU, mtu);
+        NetlinkMessage message = new NetlinkMessage("create bridge " + name, RTM_NEWLINK, CREATE | EXCLUSIVE);
+        header(message, 0, 0, FLAG_UP).text(IFLA_IFNAME, name).number32(IFLA_MTU, mtu);
         return message.nest(
-                LINK_INFO,
+                IFLA_LINKINFO,
                 info -> info.text(INFO_KIND, "bridge")
                         .nest(
                                 INFO_DATA,
@@ -186,10 +186,10 @@ public final class Links {
     /// Creates a bridge without multicast snooping, and sets it up. It learns MACs, and forgets them after some
     /// time.
     public static NetlinkMessage learningBridge(String name, byte[] mac) {
-        NetlinkMessage message = new NetlinkMessage("create bridge " + name, NEW, CREATE | EXCLUSIVE);
-        header(message, 0, 0, FLAG_UP).text(NAME, name).bytes(ADDRESS, mac);
+        NetlinkMessage message = new NetlinkMessage("create bridge " + name, RTM_NEWLINK, CREATE | EXCLUSIVE);
+        header(message, 0, 0, FLAG_UP).text(IFLA_IFNAME, name).bytes(IFLA_ADDRESS, mac);
         return message.nest(
-                LINK_INFO,
+                IFLA_LINKINFO,
                 info -> info.text(INFO_KIND, "bridge").nest(INFO_DATA, data -> data.number8(BRIDGE_SNOOPING, 0)));
     }
 
@@ -204,14 +204,14 @@ public final class Links {
     /// Creates a VXLAN interface that does not learn, and answers ARP and neighbour discovery from its neighbour
     /// table.
     public static NetlinkMessage vxlan(Vxlan desired) {
-        NetlinkMessage message = new NetlinkMessage("create VXLAN " + desired.vni(), NEW, CREATE | EXCLUSIVE);
+        NetlinkMessage message = new NetlinkMessage("create VXLAN " + desired.vni(), RTM_NEWLINK, CREATE | EXCLUSIVE);
         header(message, 0, 0, 0)
-                .text(NAME, desired.name())
-                .number32(MTU, desired.mtu())
-                .number32(NAMESPACE, desired.into().number());
+                .text(IFLA_IFNAME, desired.name())
+                .number32(IFLA_MTU, desired.mtu())
+                .number32(IFLA_NET_NS_FD, desired.into().number());
         int local = desired.local() instanceof Inet4Address ? VXLAN_LOCAL : VXLAN_LOCAL6;
         return message.nest(
-                LINK_INFO,
+                IFLA_LINKINFO,
                 info -> info.text(INFO_KIND, "vxlan")
                         .nest(
                                 INFO_DATA,
@@ -226,7 +226,7 @@ public final class Links {
     private static byte[] encodeSourcePortRange() {
         return ByteBuffer.allocate(4)
                 .putShort((short) FIRST_SOURCE_PORT)
-                .putShort((short) (FIRST_SOURCE_PORT + SOURCE_PORTS))
+                .putShort((short) (FIRST_SOURCE_PORT + SOURCE_PORT_COUNT))
                 .array();
     }
 
@@ -235,23 +235,23 @@ public final class Links {
     ///
     /// @param interfaceId the interface id of the associations and policies of [Xfrm] that it uses
     public static NetlinkMessage ipsec(String name, int interfaceId) {
-        NetlinkMessage message = new NetlinkMessage("create IPsec interface " + name, NEW, CREATE | EXCLUSIVE);
+        NetlinkMessage message = new NetlinkMessage("create IPsec interface " + name, RTM_NEWLINK, CREATE | EXCLUSIVE);
         return header(message, 0, 0, 0)
-                .text(NAME, name)
+                .text(IFLA_IFNAME, name)
                 .nest(
-                        LINK_INFO,
+                        IFLA_LINKINFO,
                         info -> info.text(INFO_KIND, "xfrm")
                                 .nest(
                                         INFO_DATA,
-                                        data -> data.number32(XFRM_LOWER, LOOPBACK)
+                                        data -> data.number32(XFRM_LOWER, LOOPBACK_INDEX)
                                                 .number32(XFRM_INTERFACE_ID, interfaceId)));
     }
 
     /// Moves an interface to another namespace, and renames it.
     public static NetlinkMessage move(int index, String name, OpenDescriptor into) {
-        return header(new NetlinkMessage("move link " + name, NEW, 0), 0, index, 0)
-                .text(NAME, name)
-                .number32(NAMESPACE, into.number());
+        return header(new NetlinkMessage("move link " + name, RTM_NEWLINK, 0), 0, index, 0)
+                .text(IFLA_IFNAME, name)
+                .number32(IFLA_NET_NS_FD, into.number());
     }
 
     /// Creates a veth pair, down: one end is a port of a bridge in this namespace, the other is in another
@@ -259,20 +259,20 @@ public final class Links {
     ///
     /// @param master index of the bridge
     public static NetlinkMessage vethPair(String port, int master, int mtu, NamespaceLink other, OpenDescriptor into) {
-        NetlinkMessage message = new NetlinkMessage("create veth pair " + port, NEW, CREATE | EXCLUSIVE);
-        header(message, 0, 0, 0).text(NAME, port).number32(MTU, mtu).number32(MASTER, master);
+        NetlinkMessage message = new NetlinkMessage("create veth pair " + port, RTM_NEWLINK, CREATE | EXCLUSIVE);
+        header(message, 0, 0, 0).text(IFLA_IFNAME, port).number32(IFLA_MTU, mtu).number32(IFLA_MASTER, master);
         return message.nest(
-                LINK_INFO,
+                IFLA_LINKINFO,
                 info -> info.text(INFO_KIND, "veth")
                         .nest(
                                 INFO_DATA,
                                 data -> data.nest(
                                         VETH_PEER,
                                         peer -> header(peer, 0, 0, 0)
-                                                .text(NAME, other.name())
-                                                .bytes(ADDRESS, other.macBytes())
-                                                .number32(MTU, mtu)
-                                                .number32(NAMESPACE, into.number()))));
+                                                .text(IFLA_IFNAME, other.name())
+                                                .bytes(IFLA_ADDRESS, other.macBytes())
+                                                .number32(IFLA_MTU, mtu)
+                                                .number32(IFLA_NET_NS_FD, into.number()))));
     }
 
     /// Creates a VLAN interface, down.
@@ -280,12 +280,12 @@ public final class Links {
     /// @param parent index of the interface that carries the tagged frames
     /// @param number VLAN id, 1 to 4094
     public static NetlinkMessage vlan(String name, int parent, int number) {
-        NetlinkMessage message = new NetlinkMessage("create VLAN " + name, NEW, CREATE | EXCLUSIVE);
+        NetlinkMessage message = new NetlinkMessage("create VLAN " + name, RTM_NEWLINK, CREATE | EXCLUSIVE);
         return header(message, 0, 0, 0)
-                .text(NAME, name)
-                .number32(LOWER, parent)
+                .text(IFLA_IFNAME, name)
+                .number32(IFLA_LINK, parent)
                 .nest(
-                        LINK_INFO,
+                        IFLA_LINKINFO,
                         info -> info.text(INFO_KIND, "vlan").nest(INFO_DATA, data -> data.number16(VLAN_ID, number)));
     }
 
@@ -304,89 +304,89 @@ public final class Links {
     /// @param parent index of the parent interface in this namespace
     public static NetlinkMessage child(NamespaceLink child, int parent, ChildType type, OpenDescriptor into) {
         NetlinkMessage message =
-                new NetlinkMessage("create %s %s".formatted(type.kind(), child.name()), NEW, CREATE | EXCLUSIVE);
+                new NetlinkMessage("create %s %s".formatted(type.kind(), child.name()), RTM_NEWLINK, CREATE | EXCLUSIVE);
         header(message, 0, 0, 0)
-                .text(NAME, child.name())
-                .number32(LOWER, parent)
-                .number32(NAMESPACE, into.number());
+                .text(IFLA_IFNAME, child.name())
+                .number32(IFLA_LINK, parent)
+                .number32(IFLA_NET_NS_FD, into.number());
         if (type.kind().equals(ChildType.IPVLAN)) {
             return message.nest(
-                    LINK_INFO,
+                    IFLA_LINKINFO,
                     info -> info.text(INFO_KIND, type.kind())
                             .nest(
                                     INFO_DATA,
                                     data -> data.number16(CHILD_MODE, type.mode())
-                                            .number16(CHILD_FLAGS, type.flags())));
+                                            .number16(IPVLAN_FLAGS, type.flags())));
         }
-        return message.bytes(ADDRESS, child.macBytes())
+        return message.bytes(IFLA_ADDRESS, child.macBytes())
                 .nest(
-                        LINK_INFO,
+                        IFLA_LINKINFO,
                         info -> info.text(INFO_KIND, type.kind())
                                 .nest(INFO_DATA, data -> data.number32(CHILD_MODE, type.mode())));
     }
 
     /// Creates a veth pair with both ends in this namespace, down.
     public static NetlinkMessage vethPair(String name, String other) {
-        NetlinkMessage message = new NetlinkMessage("create veth pair " + name, NEW, CREATE | EXCLUSIVE);
+        NetlinkMessage message = new NetlinkMessage("create veth pair " + name, RTM_NEWLINK, CREATE | EXCLUSIVE);
         return header(message, 0, 0, 0)
-                .text(NAME, name)
+                .text(IFLA_IFNAME, name)
                 .nest(
-                        LINK_INFO,
+                        IFLA_LINKINFO,
                         info -> info.text(INFO_KIND, "veth")
                                 .nest(
                                         INFO_DATA,
                                         data -> data.nest(
                                                 VETH_PEER,
-                                                peer -> header(peer, 0, 0, 0).text(NAME, other))));
+                                                peer -> header(peer, 0, 0, 0).text(IFLA_IFNAME, other))));
     }
 
     public static NetlinkMessage up(int index) {
-        return header(new NetlinkMessage("set link up", NEW, 0), 0, index, FLAG_UP);
+        return header(new NetlinkMessage("set link up", RTM_NEWLINK, 0), 0, index, FLAG_UP);
     }
 
     public static NetlinkMessage up(String name) {
-        return header(new NetlinkMessage("set link up " + name, NEW, 0), 0, 0, FLAG_UP)
-                .text(NAME, name);
+        return header(new NetlinkMessage("set link up " + name, RTM_NEWLINK, 0), 0, 0, FLAG_UP)
+                .text(IFLA_IFNAME, name);
     }
 
     /// Disables IPv6 link-local addresses on an interface that is still down.
     public static NetlinkMessage withoutLinkLocalAddress(String name) {
-        NetlinkMessage message = new NetlinkMessage("disable the link-local address of " + name, SET, 0);
+        NetlinkMessage message = new NetlinkMessage("disable the link-local address of " + name, RTM_SETLINK, 0);
         // A kernel without IPv6 assigns none.
         return header(message, 0, 0, 0)
-                .text(NAME, name)
+                .text(IFLA_IFNAME, name)
                 .nest(
-                        PER_FAMILY,
-                        families -> families.nest(AF_INET6, ipv6 -> ipv6.number8(ADDRESS_MODE, NO_ADDRESS)))
+                        IFLA_AF_SPEC,
+                        families -> families.nest(AF_INET6, ipv6 -> ipv6.number8(IFLA_INET6_ADDR_GEN_MODE, IN6_ADDR_GEN_MODE_NONE)))
                 .ignoreErrors(KernelException.EAFNOSUPPORT);
     }
 
     public static NetlinkMessage mtu(int index, int bytes) {
-        return header(new NetlinkMessage("set MTU " + bytes, NEW, 0), 0, index, 0)
-                .number32(MTU, bytes);
+        return header(new NetlinkMessage("set MTU " + bytes, RTM_NEWLINK, 0), 0, index, 0)
+                .number32(IFLA_MTU, bytes);
     }
 
     public static NetlinkMessage master(int index, int bridge) {
-        return header(new NetlinkMessage("add link to bridge", NEW, 0), 0, index, 0)
-                .number32(MASTER, bridge);
+        return header(new NetlinkMessage("add link to bridge", RTM_NEWLINK, 0), 0, index, 0)
+                .number32(IFLA_MASTER, bridge);
     }
 
     /// Attaches text to an interface, by which Panal recognizes its own interfaces.
     public static NetlinkMessage alias(int index, String text) {
-        return header(new NetlinkMessage("set link alias", NEW, 0), 0, index, 0).text(ALIAS, text);
+        return header(new NetlinkMessage("set link alias", RTM_NEWLINK, 0), 0, index, 0).text(IFLA_IFALIAS, text);
     }
 
     public static NetlinkMessage alias(String name, String text) {
-        return header(new NetlinkMessage("set alias of link " + name, NEW, 0), 0, 0, 0)
-                .text(NAME, name)
-                .text(ALIAS, text);
+        return header(new NetlinkMessage("set alias of link " + name, RTM_NEWLINK, 0), 0, 0, 0)
+                .text(IFLA_IFNAME, name)
+                .text(IFLA_IFALIAS, text);
     }
 
     /// Disables MAC learning and flooding of unknown destinations on a bridge port.
     public static NetlinkMessage staticPort(int index) {
-        NetlinkMessage message = new NetlinkMessage("set bridge port", SET, 0);
+        NetlinkMessage message = new NetlinkMessage("set bridge port", RTM_SETLINK, 0);
         return header(message, AF_BRIDGE, index, 0)
-                .nest(PROTINFO, port -> port.number8(PORT_LEARNING, 0).number8(PORT_FLOOD, 0));
+                .nest(IFLA_PROTINFO, port -> port.number8(PORT_LEARNING, 0).number8(PORT_FLOOD, 0));
     }
 
     /// Isolates a bridge port: it exchanges frames with the bridge itself and with ports that are not isolated.
@@ -400,14 +400,14 @@ public final class Links {
     }
 
     private static NetlinkMessage enablePortOption(String what, int index, int attribute) {
-        return header(new NetlinkMessage(what, SET, 0), AF_BRIDGE, index, 0)
-                .nest(PROTINFO, port -> port.number8(attribute, 1));
+        return header(new NetlinkMessage(what, RTM_SETLINK, 0), AF_BRIDGE, index, 0)
+                .nest(IFLA_PROTINFO, port -> port.number8(attribute, 1));
     }
 
     /// Removes an interface, if it exists.
     public static NetlinkMessage remove(String name) {
-        NetlinkMessage message = new NetlinkMessage("remove link " + name, DELETE, 0);
-        return header(message, 0, 0, 0).text(NAME, name).ignoreErrors(KernelException.ENODEV);
+        NetlinkMessage message = new NetlinkMessage("remove link " + name, RTM_DELLINK, 0);
+        return header(message, 0, 0, 0).text(IFLA_IFNAME, name).ignoreErrors(KernelException.ENODEV);
     }
 
     /// Removes interfaces as one group: the kernel waits about 0.1 seconds for each removal request, not for each
@@ -415,13 +415,13 @@ public final class Links {
     public static List<NetlinkMessage> removeAll(List<Integer> indexes) {
         List<NetlinkMessage> messages = new ArrayList<>();
         for (int index : indexes) {
-            messages.add(header(new NetlinkMessage("set link group", NEW, 0), 0, index, 0)
-                    .number32(GROUP, REMOVAL_GROUP)
+            messages.add(header(new NetlinkMessage("set link group", RTM_NEWLINK, 0), 0, index, 0)
+                    .number32(IFLA_GROUP, REMOVAL_GROUP)
                     .ignoreErrors(KernelException.ENODEV));
         }
         if (!indexes.isEmpty()) {
-            messages.add(header(new NetlinkMessage("remove link group", DELETE, 0), 0, 0, 0)
-                    .number32(GROUP, REMOVAL_GROUP)
+            messages.add(header(new NetlinkMessage("remove link group", RTM_DELLINK, 0), 0, 0, 0)
+                    .number32(IFLA_GROUP, REMOVAL_GROUP)
                     .ignoreErrors(KernelException.ENODEV));
         }
         return messages;

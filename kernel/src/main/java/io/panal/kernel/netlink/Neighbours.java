@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 ///
 /// Source: rtnetlink(7), `linux/neighbour.h`; `bridge fdb` for how the flags combine.
 public final class Neighbours {
-    private static final int NEW = 28;
-    private static final int DELETE = 29;
-    private static final int GET = 30;
+    private static final int RTM_NEWNEIGH = 28;
+    private static final int RTM_DELNEIGH = 29;
+    private static final int RTM_GETNEIGH = 30;
 
-    private static final int DESTINATION = 1;
-    private static final int MAC = 2;
+    private static final int NDA_DST = 1;
+    private static final int NDA_LLADDR = 2;
     private static final int HEADER_BYTES = 12;
 
     private static final int STATE_REACHABLE = 2;
@@ -47,7 +47,7 @@ public final class Neighbours {
                 .flatMap(reply -> {
                     NetlinkReply.Attributes attributes = reply.attributes(HEADER_BYTES);
                     return attributes
-                            .bytes(DESTINATION)
+                            .bytes(NDA_DST)
                             .map(to -> new Neighbour(Routes.address(to), macAsHex(attributes)))
                             .stream();
                 })
@@ -59,8 +59,8 @@ public final class Neighbours {
         return dump(netlink, Routes.family(address)).stream()
                 .filter(reply -> (reply.body().getShort(8) & STATE_REACHABLE) != 0)
                 .map(reply -> reply.attributes(HEADER_BYTES))
-                .filter(entry -> entry.bytes(DESTINATION).map(Routes::address).equals(Optional.of(address)))
-                .flatMap(entry -> entry.bytes(MAC).stream())
+                .filter(entry -> entry.bytes(NDA_DST).map(Routes::address).equals(Optional.of(address)))
+                .flatMap(entry -> entry.bytes(NDA_LLADDR).stream())
                 .map(HexFormat.ofDelimiter(":")::formatHex)
                 .findFirst();
     }
@@ -75,14 +75,14 @@ public final class Neighbours {
 
     private static Stream<FdbEntry> fdbEntry(NetlinkReply reply) {
         NetlinkReply.Attributes attributes = reply.attributes(HEADER_BYTES);
-        Optional<InetAddress> host = attributes.bytes(DESTINATION).map(Routes::address);
+        Optional<InetAddress> host = attributes.bytes(NDA_DST).map(Routes::address);
         // The kernel adds a permanent entry for each port's own MAC; requested entries have the state NOARP.
         boolean isRequested = host.isPresent() || (reply.body().getShort(8) & STATE_NO_ARP) != 0;
         return isRequested ? Stream.of(new FdbEntry(macAsHex(attributes), host)) : Stream.empty();
     }
 
     private static List<NetlinkReply> dump(Netlink netlink, int family) throws IOException {
-        NetlinkMessage request = new NetlinkMessage("list neighbours", GET, 0);
+        NetlinkMessage request = new NetlinkMessage("list neighbours", RTM_GETNEIGH, 0);
         return netlink.dump(
                 request.fixed8(family).fixed8(0).fixed16(0).fixed32(0).fixed32(0));
     }
@@ -91,48 +91,48 @@ public final class Neighbours {
     public static NetlinkMessage addNeighbour(int link, InetAddress address) {
         return message(
                         "add neighbour entry for " + address.getHostAddress(),
-                        NEW,
+                        RTM_NEWNEIGH,
                         link,
                         Routes.family(address),
                         STATE_PERMANENT,
                         0)
-                .bytes(DESTINATION, address.getAddress())
-                .bytes(MAC, Links.macOf(address));
+                .bytes(NDA_DST, address.getAddress())
+                .bytes(NDA_LLADDR, Links.macOf(address));
     }
 
     public static NetlinkMessage removeNeighbour(int link, InetAddress address) {
-        return message("remove neighbour entry", DELETE, link, Routes.family(address), 0, 0)
-                .bytes(DESTINATION, address.getAddress())
+        return message("remove neighbour entry", RTM_DELNEIGH, link, Routes.family(address), 0, 0)
+                .bytes(NDA_DST, address.getAddress())
                 .ignoreErrors(KernelException.ENOENT);
     }
 
     /// Adds an FDB entry to a VXLAN interface: `host` has the MAC.
     public static NetlinkMessage addVxlanEntry(int vxlan, byte[] mac, InetAddress host) {
-        return message("add VXLAN FDB entry", NEW, vxlan, Links.AF_BRIDGE, STATE_PERMANENT, FLAG_SELF)
-                .bytes(MAC, mac)
-                .bytes(DESTINATION, host.getAddress());
+        return message("add VXLAN FDB entry", RTM_NEWNEIGH, vxlan, Links.AF_BRIDGE, STATE_PERMANENT, FLAG_SELF)
+                .bytes(NDA_LLADDR, mac)
+                .bytes(NDA_DST, host.getAddress());
     }
 
     /// Adds an FDB entry to a bridge: the port leads to the MAC.
     public static NetlinkMessage addPortEntry(int port, byte[] mac) {
-        return message("add bridge FDB entry", NEW, port, Links.AF_BRIDGE, STATE_NO_ARP, FLAG_MASTER)
-                .bytes(MAC, mac);
+        return message("add bridge FDB entry", RTM_NEWNEIGH, port, Links.AF_BRIDGE, STATE_NO_ARP, FLAG_MASTER)
+                .bytes(NDA_LLADDR, mac);
     }
 
     public static NetlinkMessage removeVxlanEntry(int vxlan, byte[] mac) {
-        return message("remove VXLAN FDB entry", DELETE, vxlan, Links.AF_BRIDGE, 0, FLAG_SELF)
-                .bytes(MAC, mac)
+        return message("remove VXLAN FDB entry", RTM_DELNEIGH, vxlan, Links.AF_BRIDGE, 0, FLAG_SELF)
+                .bytes(NDA_LLADDR, mac)
                 .ignoreErrors(KernelException.ENOENT);
     }
 
     public static NetlinkMessage removePortEntry(int port, byte[] mac) {
-        return message("remove bridge FDB entry", DELETE, port, Links.AF_BRIDGE, 0, FLAG_MASTER)
-                .bytes(MAC, mac)
+        return message("remove bridge FDB entry", RTM_DELNEIGH, port, Links.AF_BRIDGE, 0, FLAG_MASTER)
+                .bytes(NDA_LLADDR, mac)
                 .ignoreErrors(KernelException.ENOENT);
     }
 
     private static NetlinkMessage message(String what, int type, int link, int family, int state, int flags) {
-        NetlinkMessage message = new NetlinkMessage(what, type, type == NEW ? Links.CREATE | Links.REPLACE : 0);
+        NetlinkMessage message = new NetlinkMessage(what, type, type == RTM_NEWNEIGH ? Links.CREATE | Links.REPLACE : 0);
         return message.fixed8(family)
                 .fixed8(0)
                 .fixed16(0)
@@ -143,6 +143,6 @@ public final class Neighbours {
     }
 
     private static String macAsHex(NetlinkReply.Attributes attributes) {
-        return attributes.bytes(MAC).map(HexFormat.of()::formatHex).orElse("");
+        return attributes.bytes(NDA_LLADDR).map(HexFormat.of()::formatHex).orElse("");
     }
 }

@@ -20,15 +20,15 @@ import java.util.Optional;
 /// The kernel handles a request before the system call `send` returns, so no method waits for an answer. Safe for
 /// concurrent use.
 public final class Netlink implements Closeable {
-    private static final int ROUTE = 0;
-    private static final int SOCKETS = 4;
-    private static final int XFRM = 6;
-    private static final int NETFILTER = 12;
+    private static final int NETLINK_ROUTE = 0;
+    private static final int NETLINK_SOCK_DIAG = 4;
+    private static final int NETLINK_XFRM = 6;
+    private static final int NETLINK_NETFILTER = 12;
 
-    private static final int ACKNOWLEDGE = 4;
-    private static final int DUMP = 0x300;
+    private static final int NLM_F_ACK = 4;
+    private static final int NLM_F_DUMP = 0x300;
     /// A dump takes about a millisecond; only changes without any pause interrupt so many in a row.
-    private static final int MOST_ATTEMPTS = 100;
+    private static final int DUMP_ATTEMPTS_MAX = 100;
 
     private static final int SOL_SOCKET = 1;
     private static final int SO_SNDBUFFORCE = 32;
@@ -41,15 +41,15 @@ public final class Netlink implements Closeable {
     private static final int RECEIVE_BYTES = 64 << 10;
 
     private final int descriptor;
-    private final int port;
+    private final int portId;
     private int sequence = 1;
     private int batches;
     private int interruptedDumps;
     private boolean closed;
 
-    private Netlink(int descriptor, int port) {
+    private Netlink(int descriptor, int portId) {
         this.descriptor = descriptor;
-        this.port = port;
+        this.portId = portId;
     }
 
     /// Opens a socket for links, addresses, routes, routing rules and neighbours of a namespace.
@@ -64,22 +64,22 @@ public final class Netlink implements Closeable {
 
     /// Opens a socket that inspects the TCP sockets of a namespace.
     static Netlink sockets(NetworkNamespace namespace) throws IOException {
-        return namespace.enter(() -> open(SOCKETS));
+        return namespace.enter(() -> open(NETLINK_SOCK_DIAG));
     }
 
     /// Opens a socket for IPsec in the calling thread's namespace.
     public static Netlink xfrmHere() throws IOException {
-        return open(XFRM);
+        return open(NETLINK_XFRM);
     }
 
     /// As [#route], in the calling thread's namespace.
     public static Netlink routeHere() throws IOException {
-        return open(ROUTE);
+        return open(NETLINK_ROUTE);
     }
 
     /// As [#netfilter], in the calling thread's namespace.
     public static Netlink netfilterHere() throws IOException {
-        return open(NETFILTER);
+        return open(NETLINK_NETFILTER);
     }
 
     private static Netlink open(int protocol) throws IOException {
@@ -128,15 +128,15 @@ public final class Netlink implements Closeable {
     ///
     /// @throws IOException also if the kernel interrupted all of 100 attempts
     public synchronized List<NetlinkReply> dump(NetlinkMessage request) throws IOException {
-        for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
-            NetlinkResponse response = exchange(List.of(request), -1, DUMP);
+        for (int attempt = 0; attempt < DUMP_ATTEMPTS_MAX; attempt++) {
+            NetlinkResponse response = exchange(List.of(request), -1, NLM_F_DUMP);
             if (!response.isInterrupted()) {
                 return response.replies();
             }
             interruptedDumps++;
         }
         throw new IOException("%s: other programs changed the kernel's tables during each of %d attempts"
-                .formatted(request.description(), MOST_ATTEMPTS));
+                .formatted(request.description(), DUMP_ATTEMPTS_MAX));
     }
 
     /// The number of dumps that were repeated.
@@ -150,8 +150,8 @@ public final class Netlink implements Closeable {
     }
 
     /// Reads a number from a netfilter subsystem.
-    public Optional<Integer> queryNumber(String what, int type) throws IOException {
-        NetlinkMessage request = new NetlinkMessage(what, type, 0);
+    public Optional<Integer> queryNumber(String description, int type) throws IOException {
+        NetlinkMessage request = new NetlinkMessage(description, type, 0);
         request.fixed8(0).fixed8(0).fixed16(0);
         return query(request).stream()
                 .flatMap(reply -> reply.attributes(4).big32(1).stream())
@@ -176,9 +176,9 @@ public final class Netlink implements Closeable {
         int length = messages.stream().mapToInt(NetlinkMessage::length).sum();
         ByteBuffer all = ByteBuffer.allocate(length);
         for (int i = 0; i < messages.size(); i++) {
-            messages.get(i).copyTo(all, sequence + i, i == acknowledged ? ACKNOWLEDGE : moreFlags);
+            messages.get(i).copyTo(all, sequence + i, i == acknowledged ? NLM_F_ACK : moreFlags);
         }
-        NetlinkResponse response = new NetlinkResponse(messages, sequence, port);
+        NetlinkResponse response = new NetlinkResponse(messages, sequence, portId);
         sequence += messages.size();
         Sockets.send(descriptor, all.array());
         receive(response);

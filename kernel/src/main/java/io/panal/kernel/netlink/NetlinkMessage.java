@@ -12,19 +12,19 @@ import java.util.Arrays;
 public final class NetlinkMessage {
     static final int HEADER_BYTES = 16;
 
-    private static final int REQUEST = 1;
-    private static final int NESTED = 0x8000;
+    private static final int NLM_F_REQUEST = 1;
+    private static final int NLA_F_NESTED = 0x8000;
 
-    private final String what;
+    private final String description;
     private final int type;
     private final int flags;
     private ByteBuffer buffer = ByteBuffer.allocate(256).order(ByteOrder.nativeOrder());
-    private int[] accepted = {};
+    private int[] ignoredErrors = {};
 
-    /// @param what describes the request in error messages
+    /// @param description describes the request in error messages
     /// @param flags `NLM_F_…` without REQUEST and ACK, which [Netlink] adds
-    public NetlinkMessage(String what, int type, int flags) {
-        this.what = what;
+    public NetlinkMessage(String description, int type, int flags) {
+        this.description = description;
         this.type = type;
         this.flags = flags;
         buffer.position(HEADER_BYTES);
@@ -38,7 +38,7 @@ public final class NetlinkMessage {
 
     /// Treats these error numbers as success.
     public NetlinkMessage ignoreErrors(int... errors) {
-        accepted = errors.clone();
+        ignoredErrors = errors.clone();
         return this;
     }
 
@@ -107,7 +107,7 @@ public final class NetlinkMessage {
 
     public NetlinkMessage nest(int attribute, Part part) {
         int start = ensureCapacity(4).position();
-        buffer.putShort((short) 0).putShort((short) (attribute | NESTED));
+        buffer.putShort((short) 0).putShort((short) (attribute | NLA_F_NESTED));
         part.writeTo(this);
         buffer.putShort(start, (short) (buffer.position() - start));
         return this;
@@ -118,18 +118,18 @@ public final class NetlinkMessage {
     }
 
     String description() {
-        return what;
+        return description;
     }
 
     boolean ignoresError(int error) {
-        return Arrays.stream(accepted).anyMatch(each -> each == error);
+        return Arrays.stream(ignoredErrors).anyMatch(ignoredError -> ignoredError == error);
     }
 
     /// Completes the header and appends the message to `target`.
     void copyTo(ByteBuffer target, int sequence, int moreFlags) {
         buffer.putInt(0, buffer.position())
                 .putShort(4, (short) type)
-                .putShort(6, (short) (flags | REQUEST | moreFlags))
+                .putShort(6, (short) (flags | NLM_F_REQUEST | moreFlags))
                 .putInt(8, sequence)
                 .putInt(12, 0);
         target.put(buffer.array(), 0, buffer.position());

@@ -24,10 +24,10 @@ public final class Routes {
     private static final int NEW_RULE = 32;
     private static final int DELETE_RULE = 33;
 
-    private static final int ADDRESS_ADDRESS = 1;
-    private static final int ADDRESS_LOCAL = 2;
-    private static final int ADDRESS_BROADCAST = 4;
-    private static final int ADDRESS_FLAGS = 8;
+    private static final int IFA_ADDRESS = 1;
+    private static final int IFA_LOCAL = 2;
+    private static final int IFA_BROADCAST = 4;
+    private static final int IFA_FLAGS = 8;
     private static final int NO_DUPLICATE_DETECTION = 2;
 
     private static final int ROUTE_DESTINATION = 1;
@@ -44,7 +44,7 @@ public final class Routes {
     private static final int ON_LINK = 4;
     private static final int TYPE_LOCAL = 2;
     private static final int TABLE_LOCAL = 255;
-    private static final int LOOPBACK = 1;
+    private static final int LOOPBACK_INDEX = 1;
 
     private static final int RULE_PRIORITY = 6;
     /// Routing rules are evaluated in this order; the rule for the main table has 32766.
@@ -74,8 +74,8 @@ public final class Routes {
                 .flatMap(reply -> {
                     NetlinkReply.Attributes attributes = reply.attributes(8);
                     return attributes
-                            .bytes(ADDRESS_LOCAL)
-                            .or(() -> attributes.bytes(ADDRESS_ADDRESS))
+                            .bytes(IFA_LOCAL)
+                            .or(() -> attributes.bytes(IFA_ADDRESS))
                             .map(bytes -> new LinkAddress(
                                     reply.body().getInt(4),
                                     address(bytes),
@@ -95,9 +95,9 @@ public final class Routes {
             for (int bit = prefix; bit < 32; bit++) {
                 broadcast[bit / 8] |= (byte) (0x80 >> bit % 8);
             }
-            message.bytes(ADDRESS_BROADCAST, broadcast);
+            message.bytes(IFA_BROADCAST, broadcast);
         }
-        return message.number32(ADDRESS_FLAGS, NO_DUPLICATE_DETECTION);
+        return message.number32(IFA_FLAGS, NO_DUPLICATE_DETECTION);
     }
 
     /// Removes an address from its interface, if it is there.
@@ -110,7 +110,7 @@ public final class Routes {
 
     private static void appendAddressHeader(NetlinkMessage message, int link, InetAddress address, int prefix) {
         message.fixed8(family(address)).fixed8(prefix).fixed8(0).fixed8(0).fixed32(link);
-        message.bytes(ADDRESS_LOCAL, address.getAddress()).bytes(ADDRESS_ADDRESS, address.getAddress());
+        message.bytes(IFA_LOCAL, address.getAddress()).bytes(IFA_ADDRESS, address.getAddress());
     }
 
     /// A route with a gateway.
@@ -171,7 +171,7 @@ public final class Routes {
                 .fixed8(PROTOCOL_STATIC)
                 .fixed8(network instanceof Inet4Address ? SCOPE_HOST : 0)
                 .fixed8(TYPE_LOCAL);
-        return message.fixed32(0).bytes(ROUTE_DESTINATION, network.getAddress()).number32(ROUTE_LINK, LOOPBACK);
+        return message.fixed32(0).bytes(ROUTE_DESTINATION, network.getAddress()).number32(ROUTE_LINK, LOOPBACK_INDEX);
     }
 
     /// Sets the default route of the main table.

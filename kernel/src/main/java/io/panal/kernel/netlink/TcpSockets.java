@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 ///
 /// Source: sock_diag(7), `linux/inet_diag.h`, `linux/tcp.h`.
 public final class TcpSockets implements Closeable {
-    private static final int FIND = 20;
-    private static final int DESTROY = 21;
+    private static final int SOCK_DIAG_BY_FAMILY = 20;
+    private static final int SOCK_DESTROY = 21;
     private static final int AF_INET = 2;
     private static final int AF_INET6 = 10;
     private static final int TCP = 6;
@@ -30,7 +30,7 @@ public final class TcpSockets implements Closeable {
     private static final int CONNECTING = 2;
     private static final byte[] ANY_COOKIE = {ANY, ANY, ANY, ANY, ANY, ANY, ANY, ANY};
     private static final int LISTENING = 10;
-    private static final int SOCKET_BYTES = 48;
+    private static final int SOCKET_ID_BYTES = 48;
     private static final int PORT_OFFSET = 4;
     private static final int ADDRESS_OFFSET = 8;
     private static final int COOKIE_OFFSET = 44;
@@ -38,12 +38,12 @@ public final class TcpSockets implements Closeable {
     /// Size of `inet_diag_msg`, which precedes the attributes.
     private static final int FIXED_BYTES = 72;
     /// The attribute with the socket's `tcp_info`, and the offsets of two of its fields, in milliseconds.
-    private static final int INFO = 2;
+    private static final int INET_DIAG_INFO = 2;
     private static final int LAST_DATA_RECEIVED = 52;
-    private static final int LAST_RESPONSE_RECEIVED = 56;
+    private static final int LAST_ACK_RECEIVED = 56;
 
     /// The states in which a socket may wait for its peer: established, SYN sent, FIN wait 1 and 2.
-    private static final Set<Integer> WAITING = Set.of(1, 2, 4, 5);
+    private static final Set<Integer> STATES_AWAITING_PEER = Set.of(1, 2, 4, 5);
 
     private final Netlink netlink;
 
@@ -61,17 +61,17 @@ public final class TcpSockets implements Closeable {
     /// @return false if there is no such connection, or if it does not wait
     /// @throws KernelException with [KernelException#EOPNOTSUPP] if the kernel was built without this function
     public boolean abort(InetSocketAddress local, InetSocketAddress peer) throws IOException {
-        NetlinkMessage question =
-                request("find TCP socket", FIND, local, peer, ANY_COOKIE).ignoreErrors(KernelException.ENOENT);
-        List<NetlinkReply> found = netlink.query(question);
-        if (found.isEmpty() || !WAITING.contains((int) found.getFirst().body().get(1))) {
+        NetlinkMessage query =
+                request("find TCP socket", SOCK_DIAG_BY_FAMILY, local, peer, ANY_COOKIE).ignoreErrors(KernelException.ENOENT);
+        List<NetlinkReply> found = netlink.query(query);
+        if (found.isEmpty() || !STATES_AWAITING_PEER.contains((int) found.getFirst().body().get(1))) {
             // The kernel also returns a listening socket with the same port.
             return false;
         }
         byte[] cookie = new byte[8];
         found.getFirst().body().get(COOKIE_OFFSET, cookie);
         netlink.send(
-                request("abort TCP connection", DESTROY, local, peer, cookie).ignoreErrors(KernelException.ENOENT));
+                request("abort TCP connection", SOCK_DESTROY, local, peer, cookie).ignoreErrors(KernelException.ENOENT));
         return true;
     }
 
@@ -80,14 +80,14 @@ public final class TcpSockets implements Closeable {
         Set<Integer> ports = new HashSet<>();
         for (int family : new int[] {AF_INET, AF_INET6}) {
             // Without the kernel's module for TCP diagnostics, no socket can be listed.
-            NetlinkMessage question = new NetlinkMessage("list listening TCP sockets", FIND, 0)
+            NetlinkMessage query = new NetlinkMessage("list listening TCP sockets", SOCK_DIAG_BY_FAMILY, 0)
                     .fixed8(family)
                     .fixed8(TCP)
                     .fixed16(0)
                     .fixed32(1 << LISTENING)
-                    .fixedBytes(new byte[SOCKET_BYTES])
+                    .fixedBytes(new byte[SOCKET_ID_BYTES])
                     .ignoreErrors(KernelException.ENOENT);
-            for (NetlinkReply reply : netlink.dump(question)) {
+            for (NetlinkReply reply : netlink.dump(query)) {
                 ByteBuffer body = reply.body().duplicate().order(ByteOrder.BIG_ENDIAN);
                 byte[] address = new byte[family == AF_INET ? 4 : ADDRESS_BYTES];
                 body.get(ADDRESS_OFFSET, address);
@@ -120,15 +120,15 @@ public final class TcpSockets implements Closeable {
 
     private int connectionsTo(int port, Set<ByteBuffer> addresses) throws IOException {
         // The kernel selects by the port, but not by the address.
-        NetlinkMessage question = new NetlinkMessage("list TCP connections", FIND, 0)
+        NetlinkMessage query = new NetlinkMessage("list TCP connections", SOCK_DIAG_BY_FAMILY, 0)
                 .fixed8(AF_INET)
                 .fixed8(TCP)
                 .fixed16(0)
                 .fixed32(1 << ESTABLISHED | 1 << CONNECTING)
-                .fixedBytes(ByteBuffer.allocate(SOCKET_BYTES)
+                .fixedBytes(ByteBuffer.allocate(SOCKET_ID_BYTES)
                         .putShort(2, (short) port)
                         .array());
-        return (int) netlink.dump(question).stream()
+        return (int) netlink.dump(query).stream()
                 .filter(reply -> addresses.contains(reply.body().slice(ADDRESS_OFFSET + ADDRESS_BYTES, 4)))
                 .count();
     }
@@ -138,13 +138,13 @@ public final class TcpSockets implements Closeable {
     public Set<InetAddress> clientsOf(Set<Integer> ports) throws IOException {
         Set<InetAddress> clients = new HashSet<>();
         for (int family : List.of(AF_INET, AF_INET6)) {
-            NetlinkMessage question = new NetlinkMessage("list TCP connections", FIND, 0)
+            NetlinkMessage query = new NetlinkMessage("list TCP connections", SOCK_DIAG_BY_FAMILY, 0)
                     .fixed8(family)
                     .fixed8(TCP)
                     .fixed16(0)
                     .fixed32(1 << ESTABLISHED)
-                    .fixedBytes(new byte[SOCKET_BYTES]);
-            for (var reply : netlink.dump(question)) {
+                    .fixedBytes(new byte[SOCKET_ID_BYTES]);
+            for (var reply : netlink.dump(query)) {
                 if (ports.contains(
                         Short.toUnsignedInt(reply.body().slice(PORT_OFFSET, 2).getShort()))) {
                     byte[] address = new byte[family == AF_INET ? 4 : ADDRESS_BYTES];
@@ -162,11 +162,11 @@ public final class TcpSockets implements Closeable {
     ///
     /// @return empty if there is no such established connection
     public Optional<Duration> sinceLastSegment(InetSocketAddress local, InetSocketAddress peer) throws IOException {
-        NetlinkMessage question =
-                request("read TCP socket", FIND, local, peer, ANY_COOKIE).ignoreErrors(KernelException.ENOENT);
-        return netlink.query(question).stream()
+        NetlinkMessage query =
+                request("read TCP socket", SOCK_DIAG_BY_FAMILY, local, peer, ANY_COOKIE).ignoreErrors(KernelException.ENOENT);
+        return netlink.query(query).stream()
                 .filter(reply -> reply.body().get(1) == ESTABLISHED)
-                .flatMap(reply -> reply.attributes(FIXED_BYTES).bytes(INFO).stream())
+                .flatMap(reply -> reply.attributes(FIXED_BYTES).bytes(INET_DIAG_INFO).stream())
                 .map(info -> sinceLastSegment(ByteBuffer.wrap(info).order(ByteOrder.nativeOrder())))
                 .findFirst();
     }
@@ -174,7 +174,7 @@ public final class TcpSockets implements Closeable {
     private static Duration sinceLastSegment(ByteBuffer info) {
         return Duration.ofMillis(Math.min(
                 Integer.toUnsignedLong(info.getInt(LAST_DATA_RECEIVED)),
-                Integer.toUnsignedLong(info.getInt(LAST_RESPONSE_RECEIVED))));
+                Integer.toUnsignedLong(info.getInt(LAST_ACK_RECEIVED))));
     }
 
     private static NetlinkMessage request(
@@ -183,7 +183,7 @@ public final class TcpSockets implements Closeable {
         NetlinkMessage message = new NetlinkMessage(what, type, 0);
         message.fixed8(isIpv4 ? AF_INET : AF_INET6)
                 .fixed8(TCP)
-                .fixed8(1 << (INFO - 1))
+                .fixed8(1 << (INET_DIAG_INFO - 1))
                 .fixed8(0)
                 .fixed32(ANY);
         ByteBuffer ends = ByteBuffer.allocate(4 + 2 * ADDRESS_BYTES).order(ByteOrder.BIG_ENDIAN);

@@ -31,11 +31,11 @@ public final class Xfrm {
     private static final int INTERFACE_ID = 31;
 
     private static final int ESP = 50;
-    private static final int TUNNEL = 1;
-    private static final int IN = 0;
-    private static final int OUT = 1;
+    private static final int MODE_TUNNEL = 1;
+    private static final int POLICY_IN = 0;
+    private static final int POLICY_OUT = 1;
     private static final int EXTENDED_SEQUENCE_NUMBERS = 128;
-    private static final int WINDOW = 4096;
+    private static final int REPLAY_WINDOW_PACKETS = 4096;
     private static final int TAG_BITS = 128;
 
     private static final int PACKETS_OFFSET = 168;
@@ -44,7 +44,7 @@ public final class Xfrm {
     private static final int STATE_BYTES = 224;
     private static final int POLICY_BYTES = 168;
     private static final int DIRECTION_OFFSET = 160;
-    private static final byte[] ANY = new byte[4];
+    private static final byte[] ANY_ADDRESS = new byte[4];
 
     private Xfrm() {}
 
@@ -66,13 +66,13 @@ public final class Xfrm {
         appendAddress(message, association.from().getAddress());
         appendUnlimitedLifetime(message);
         appendZeros(message, 32 + 12 + 4 + 4);
-        message.fixed16(Routes.AF_INET).fixed8(TUNNEL).fixed8(0).fixed8(EXTENDED_SEQUENCE_NUMBERS);
+        message.fixed16(Routes.AF_INET).fixed8(MODE_TUNNEL).fixed8(0).fixed8(EXTENDED_SEQUENCE_NUMBERS);
         appendZeros(message, 7);
         byte[] cipher = new byte[64 + 4 + 4 + key.length];
         nativeOrder(cipher).put("rfc4106(gcm(aes))".getBytes(StandardCharsets.US_ASCII));
         nativeOrder(cipher).putInt(64, key.length * 8).putInt(68, TAG_BITS).put(72, key);
-        byte[] window = new byte[6 * 4 + WINDOW / 8];
-        nativeOrder(window).putInt(0, WINDOW / 32).putInt(20, WINDOW);
+        byte[] window = new byte[6 * 4 + REPLAY_WINDOW_PACKETS / 8];
+        nativeOrder(window).putInt(0, REPLAY_WINDOW_PACKETS / 32).putInt(20, REPLAY_WINDOW_PACKETS);
         return message.bytes(AEAD, cipher).bytes(REPLAY_WINDOW, window).number32(INTERFACE_ID, interfaceId);
     }
 
@@ -97,17 +97,17 @@ public final class Xfrm {
     /// Encrypts with this association the packets that leave by the IPsec interface for one address.
     ///
     /// @param inner destination address of the unencrypted packets
-    public static NetlinkMessage outboundPolicy(Inet4Address inner, Association by, int interfaceId) {
+    public static NetlinkMessage outboundPolicy(Inet4Address inner, Association association, int interfaceId) {
         NetlinkMessage message = new NetlinkMessage("set outbound IPsec policy", UPDATE_POLICY, 0);
         appendSelector(message, inner.getAddress(), 32);
-        return appendPolicy(message, OUT, template(by.from().getAddress(), by.to().getAddress(), by.spi()), interfaceId);
+        return appendPolicy(message, POLICY_OUT, template(association.from().getAddress(), association.to().getAddress(), association.spi()), interfaceId);
     }
 
     /// Accepts packets on the IPsec interface that any association with its id has decrypted.
     public static NetlinkMessage inboundPolicy(int interfaceId) {
         NetlinkMessage message = new NetlinkMessage("set inbound IPsec policy", UPDATE_POLICY, 0);
-        appendSelector(message, ANY, 0);
-        return appendPolicy(message, IN, template(ANY, ANY, 0), interfaceId);
+        appendSelector(message, ANY_ADDRESS, 0);
+        return appendPolicy(message, POLICY_IN, template(ANY_ADDRESS, ANY_ADDRESS, 0), interfaceId);
     }
 
     private static NetlinkMessage appendPolicy(NetlinkMessage message, int direction, byte[] template, int interfaceId) {
@@ -126,7 +126,7 @@ public final class Xfrm {
                 .put(20, (byte) ESP)
                 .putShort(24, (short) Routes.AF_INET)
                 .put(28, from)
-                .put(48, (byte) TUNNEL)
+                .put(48, (byte) MODE_TUNNEL)
                 // All algorithms are allowed; the association determines the one in use.
                 .putInt(52, -1)
                 .putInt(56, -1)
@@ -204,8 +204,8 @@ public final class Xfrm {
     }
 
     private static void appendAddress(NetlinkMessage message, byte[] address) {
-        for (byte each : Arrays.copyOf(address, ADDRESS_BYTES)) {
-            message.fixed8(each);
+        for (byte addressByte : Arrays.copyOf(address, ADDRESS_BYTES)) {
+            message.fixed8(addressByte);
         }
     }
 

@@ -15,8 +15,8 @@ import java.util.Optional;
 public final class Bindings {
     private static final Linker LINKER = Linker.nativeLinker();
     private static final SymbolLookup LIBC = LINKER.defaultLookup();
-    private static final StructLayout STATE = Linker.Option.captureStateLayout();
-    private static final VarHandle ERRNO = STATE.varHandle(MemoryLayout.PathElement.groupElement("errno"));
+    private static final StructLayout CALL_STATE_LAYOUT = Linker.Option.captureStateLayout();
+    private static final VarHandle ERRNO = CALL_STATE_LAYOUT.varHandle(MemoryLayout.PathElement.groupElement("errno"));
 
     private Bindings() {}
 
@@ -28,16 +28,16 @@ public final class Bindings {
     }
 
     /// Binds a function. The first argument of each call is a segment of [#state].
-    public static MethodHandle bind(String name, FunctionDescriptor shape) {
-        return LINKER.downcallHandle(LIBC.findOrThrow(name), shape, Linker.Option.captureCallState("errno"));
+    public static MethodHandle bind(String name, FunctionDescriptor descriptor) {
+        return LINKER.downcallHandle(LIBC.findOrThrow(name), descriptor, Linker.Option.captureCallState("errno"));
     }
 
     /// Binds a C function whose arguments from `firstVariadic` on are variadic, which some processors pass
     /// differently.
-    static MethodHandle bindVariadic(String name, FunctionDescriptor shape, int firstVariadic) {
+    static MethodHandle bindVariadic(String name, FunctionDescriptor descriptor, int firstVariadic) {
         return LINKER.downcallHandle(
                 LIBC.findOrThrow(name),
-                shape,
+                descriptor,
                 Linker.Option.captureCallState("errno"),
                 Linker.Option.firstVariadicArg(firstVariadic));
     }
@@ -52,10 +52,10 @@ public final class Bindings {
 
     /// Makes a call and returns its result.
     ///
-    /// @param asked describes the call in the exception's message
+    /// @param description describes the call in the exception's message
     /// @throws KernelException if the result is negative
-    public static int call(String asked, Call call) throws KernelException {
-        return requireSuccess(asked, attempt(call));
+    public static int call(String description, Call call) throws KernelException {
+        return requireSuccess(description, attempt(call));
     }
 
     /// Makes a call of which the caller expects some errors.
@@ -72,16 +72,16 @@ public final class Bindings {
     }
 
     /// @param result the result of [#attempt]
-    static int requireSuccess(String asked, int result) throws KernelException {
+    static int requireSuccess(String description, int result) throws KernelException {
         if (result < 0) {
-            throw new KernelException(asked, -result);
+            throw new KernelException(description, -result);
         }
         return result;
     }
 
     /// Allocates the memory in which a call leaves its error number.
     public static MemorySegment state(Arena arena) {
-        return arena.allocate(STATE);
+        return arena.allocate(CALL_STATE_LAYOUT);
     }
 
     public static int errno(MemorySegment state) {
@@ -90,11 +90,11 @@ public final class Bindings {
 
     /// Returns the result of a call.
     ///
-    /// @param asked describes the call in the exception's message
+    /// @param description describes the call in the exception's message
     /// @throws KernelException if the result is negative
-    public static int requireSuccess(String asked, int result, MemorySegment state) throws KernelException {
+    public static int requireSuccess(String description, int result, MemorySegment state) throws KernelException {
         if (result < 0) {
-            throw new KernelException(asked, errno(state));
+            throw new KernelException(description, errno(state));
         }
         return result;
     }

@@ -14,13 +14,13 @@ public final class Btrfs {
     private static final long READ_ONLY = 2;
     private static final int NO_COPY_ON_WRITE = 0x00800000;
     private static final int ARGUMENT_BYTES = 4096;
-    private static final long TOP_INODE = 256;
+    private static final long SUBVOLUME_ROOT_INODE = 256;
     private static final int ENOTEMPTY = 39;
 
     private Btrfs() {}
 
     public static boolean isSubvolume(FileHandle file) throws IOException {
-        if (!file.facts().isDirectory() || file.inode().number() != TOP_INODE) {
+        if (!file.facts().isDirectory() || file.inode().number() != SUBVOLUME_ROOT_INODE) {
             return false;
         }
         try (OpenFile open = OpenFile.openForReading(file)) {

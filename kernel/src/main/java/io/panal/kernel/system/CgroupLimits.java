@@ -16,22 +16,22 @@ public final class CgroupLimits {
     private static final Path QUOTA_V1 = Path.of("/sys/fs/cgroup/cpu/cpu.cfs_quota_us");
     private static final Path PERIOD_V1 = Path.of("/sys/fs/cgroup/cpu/cpu.cfs_period_us");
     private static final Path QUOTA_V2 = Path.of("/sys/fs/cgroup/cpu.max");
-    private static final long NANOS = 1_000_000_000L;
+    private static final long NANO_CPUS_PER_CORE = 1_000_000_000L;
 
     private CgroupLimits() {}
 
     /// The processor time that this process may use, in billionths of a core.
     public static long nanoCpus() throws IOException {
-        long all = Runtime.getRuntime().availableProcessors() * NANOS;
+        long all = Runtime.getRuntime().availableProcessors() * NANO_CPUS_PER_CORE;
         OptionalLong quota = readNumber(QUOTA_V1);
         OptionalLong period = readNumber(PERIOD_V1);
         if (quota.isPresent() && quota.getAsLong() > 0 && period.orElse(0) > 0) {
-            return Math.min(all, quota.getAsLong() * NANOS / period.getAsLong());
+            return Math.min(all, quota.getAsLong() * NANO_CPUS_PER_CORE / period.getAsLong());
         }
         Optional<String> both = readIfPresent(QUOTA_V2);
         if (both.isPresent() && !both.get().startsWith("max")) {
             List<String> parts = List.of(both.get().split(" ", -1));
-            return Math.min(all, Long.parseLong(parts.getFirst()) * NANOS / Long.parseLong(parts.getLast()));
+            return Math.min(all, Long.parseLong(parts.getFirst()) * NANO_CPUS_PER_CORE / Long.parseLong(parts.getLast()));
         }
         return all;
     }

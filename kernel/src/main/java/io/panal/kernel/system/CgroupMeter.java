@@ -11,11 +11,11 @@ import java.io.InputStream;
 public final class CgroupMeter {
     static final long NANOS_PER_TICK = 10_000_000;
 
-    private final String mount;
-    private final String proc;
-    private final boolean isUnified;
-    private final byte[] text = new byte[8192];
-    private int length;
+    private final String cgroupRoot;
+    private final String procRoot;
+    private final boolean isCgroupV2;
+    private final byte[] buffer = new byte[8192];
+    private int bufferedBytes;
 
     /// @param cpuNanos the processor time on all cores, since the group was made
     /// @param memoryBytes the memory without cached files that the kernel drops first, as `docker stats` counts
@@ -25,52 +25,52 @@ public final class CgroupMeter {
         this("/sys/fs/cgroup", "/proc");
     }
 
-    CgroupMeter(String mount, String proc) {
-        this.mount = mount;
-        this.proc = proc;
-        this.isUnified = new File(mount, "cgroup.controllers").exists();
+    CgroupMeter(String cgroupRoot, String procRoot) {
+        this.cgroupRoot = cgroupRoot;
+        this.procRoot = procRoot;
+        this.isCgroupV2 = new File(cgroupRoot, "cgroup.controllers").exists();
     }
 
     /// What the processes of a group, and of all groups in it, use.
     ///
-    /// @param group absolute path below the root
+    /// @param cgroup absolute path below the root
     /// @throws IOException if the group does not exist
-    public Reading measure(String group) throws IOException {
-        if (isUnified) {
+    public Reading measure(String cgroup) throws IOException {
+        if (isCgroupV2) {
             return new Reading(
-                    cpuNanos(group),
+                    cpuNanos(cgroup),
                     Math.max(
                             0,
-                            readNumber(mount + group + "/memory.current", "")
-                                    - readNumber(mount + group + "/memory.stat", "inactive_file ")));
+                            readNumber(cgroupRoot + cgroup + "/memory.current", "")
+                                    - readNumber(cgroupRoot + cgroup + "/memory.stat", "inactive_file ")));
         }
         return new Reading(
-                cpuNanos(group),
+                cpuNanos(cgroup),
                 Math.max(
                         0,
-                        readNumber(mount + "/memory" + group + "/memory.usage_in_bytes", "")
-                                - readNumber(mount + "/memory" + group + "/memory.stat", "total_inactive_file ")));
+                        readNumber(cgroupRoot + "/memory" + cgroup + "/memory.usage_in_bytes", "")
+                                - readNumber(cgroupRoot + "/memory" + cgroup + "/memory.stat", "total_inactive_file ")));
     }
 
     /// Only the processor time of [#measure].
-    public long cpuNanos(String group) throws IOException {
-        return isUnified
-                ? 1000 * readNumber(mount + group + "/cpu.stat", "usage_usec ")
-                : readNumber(mount + "/cpuacct" + group + "/cpuacct.usage", "");
+    public long cpuNanos(String cgroup) throws IOException {
+        return isCgroupV2
+                ? 1000 * readNumber(cgroupRoot + cgroup + "/cpu.stat", "usage_usec ")
+                : readNumber(cgroupRoot + "/cpuacct" + cgroup + "/cpuacct.usage", "");
     }
 
     /// What this host uses. If it is a container itself, `/proc` describes the host around it, and its root
     /// group counts.
     public Reading measureHost() throws IOException {
         // Only the kernel's own root lacks the first file, and only it has the second.
-        boolean isContainer = isUnified
-                ? new File(mount, "memory.current").exists()
-                : new File(mount, "memory/memory.stat").exists() && !new File(mount, "memory/release_agent").exists();
+        boolean isContainer = isCgroupV2
+                ? new File(cgroupRoot, "memory.current").exists()
+                : new File(cgroupRoot, "memory/memory.stat").exists() && !new File(cgroupRoot, "memory/release_agent").exists();
         if (isContainer) {
             return measure("");
         }
-        long kibibytes = readNumber(proc + "/meminfo", "MemTotal:") - readNumber(proc + "/meminfo", "MemAvailable:");
-        readIntoBuffer(proc + "/stat");
+        long kibibytes = readNumber(procRoot + "/meminfo", "MemTotal:") - readNumber(procRoot + "/meminfo", "MemAvailable:");
+        readIntoBuffer(procRoot + "/stat");
         long ticks = 0;
         // proc_stat(5): user, nice, system, idle, iowait, irq, softirq.
         for (int column : new int[] {0, 1, 2, 5, 6}) {
@@ -88,41 +88,41 @@ public final class CgroupMeter {
     long lastOfFirstLine(String file) throws IOException {
         readIntoBuffer(file);
         long number = 0;
-        for (int at = 0; at < length && text[at] != '\n'; at++) {
-            number = text[at] >= '0' && text[at] <= '9' ? number * 10 + text[at] - '0' : 0;
+        for (int at = 0; at < bufferedBytes && buffer[at] != '\n'; at++) {
+            number = buffer[at] >= '0' && buffer[at] <= '9' ? number * 10 + buffer[at] - '0' : 0;
         }
         return number;
     }
 
     private void readIntoBuffer(String file) throws IOException {
         try (InputStream in = new FileInputStream(file)) {
-            length = in.readNBytes(text, 0, text.length);
+            bufferedBytes = in.readNBytes(buffer, 0, buffer.length);
         }
     }
 
     /// A number of the line that begins with the name; zero if there is no such line.
     long numberAfter(String name, int column) {
         int at = 0;
-        while (at < length && !beginsLine(name, at)) {
+        while (at < bufferedBytes && !beginsLine(name, at)) {
             at++;
         }
         at += name.length();
         long number = 0;
         for (int passed = 0; passed <= column; passed++) {
-            while (at < length && text[at] == ' ') {
+            while (at < bufferedBytes && buffer[at] == ' ') {
                 at++;
             }
-            for (number = 0; at < length && text[at] >= '0' && text[at] <= '9'; at++) {
-                number = number * 10 + text[at] - '0';
+            for (number = 0; at < bufferedBytes && buffer[at] >= '0' && buffer[at] <= '9'; at++) {
+                number = number * 10 + buffer[at] - '0';
             }
         }
         return number;
     }
 
     private boolean beginsLine(String name, int at) {
-        boolean isEqual = (at == 0 || text[at - 1] == '\n') && at + name.length() <= length;
+        boolean isEqual = (at == 0 || buffer[at - 1] == '\n') && at + name.length() <= bufferedBytes;
         for (int i = 0; isEqual && i < name.length(); i++) {
-            isEqual = text[at + i] == name.charAt(i);
+            isEqual = buffer[at + i] == name.charAt(i);
         }
         return isEqual;
     }

@@ -9,13 +9,13 @@ final class Checksums {
     /// @param words an even number of bytes, with zeros in the place of the checksum
     static short of(byte[] words) {
         ByteBuffer rest = ByteBuffer.wrap(words);
-        int sum = 0;
+        int total = 0;
         while (rest.remaining() >= 2) {
-            sum += rest.getShort() & 0xffff;
+            total += rest.getShort() & 0xffff;
         }
-        while (sum >>> 16 != 0) {
-            sum = (sum & 0xffff) + (sum >>> 16);
+        while (total >>> 16 != 0) {
+            total = (total & 0xffff) + (total >>> 16);
         }
-        return (short) ~sum;
+        return (short) ~total;
     }
 }

@@ -21,11 +21,11 @@ public final class Epoll implements AutoCloseable {
     public static final int WRITABLE = 0x4;
 
     private static final int ONE_SHOT = 1 << 30;
-    private static final int ADD = 1;
-    private static final int REMOVE = 2;
-    private static final int MODIFY = 3;
+    private static final int EPOLL_CTL_ADD = 1;
+    private static final int EPOLL_CTL_DEL = 2;
+    private static final int EPOLL_CTL_MOD = 3;
     private static final int CLOSE_ON_EXEC = 0x80000;
-    private static final int MOST_EVENTS = 128;
+    private static final int EVENTS_PER_WAIT_MAX = 128;
 
     /// `struct epoll_event` is packed only on x86-64: 32 bits of events, then 64 bits of data.
     private static final boolean PACKED = System.getProperty("os.arch").equals("amd64");
@@ -43,39 +43,39 @@ public final class Epoll implements AutoCloseable {
             Bindings.bind("eventfd", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT));
 
     private final Arena arena = Arena.ofShared();
-    private final MemorySegment events = arena.allocate((long) EVENT_BYTES * MOST_EVENTS, 8);
+    private final MemorySegment events = arena.allocate((long) EVENT_BYTES * EVENTS_PER_WAIT_MAX, 8);
     private final MemorySegment waitState = Bindings.state(arena);
-    private final MemorySegment one = arena.allocateFrom(JAVA_LONG, 1);
-    private final MemorySegment drained = arena.allocate(JAVA_LONG);
+    private final MemorySegment wakeIncrement = arena.allocateFrom(JAVA_LONG, 1);
+    private final MemorySegment wakeReadBuffer = arena.allocate(JAVA_LONG);
     private final int epoll;
-    private final int wake;
+    private final int wakeDescriptor;
     private boolean isClosed;
 
     public Epoll() throws KernelException {
         epoll = Bindings.call("epoll_create1", (_, state) -> (int) CREATE.invokeExact(state, CLOSE_ON_EXEC));
-        wake = Bindings.call(
+        wakeDescriptor = Bindings.call(
                 "eventfd", (_, state) -> (int) EVENT_DESCRIPTOR.invokeExact(state, 0, CLOSE_ON_EXEC | 0x800));
-        control(ADD, wake, READABLE);
+        control(EPOLL_CTL_ADD, wakeDescriptor, READABLE);
     }
 
     /// Watches a descriptor until it is removed or closed.
     public void add(int descriptor, int interest) throws KernelException {
-        control(ADD, descriptor, interest);
+        control(EPOLL_CTL_ADD, descriptor, interest);
     }
 
     /// Watches a descriptor until its first event; [#rearm] watches it again.
     public void addOnce(int descriptor, int interest) throws KernelException {
-        control(ADD, descriptor, interest | ONE_SHOT);
+        control(EPOLL_CTL_ADD, descriptor, interest | ONE_SHOT);
     }
 
     /// Watches a descriptor that [#addOnce] added until its next event.
     public void rearm(int descriptor, int interest) throws KernelException {
-        control(MODIFY, descriptor, interest | ONE_SHOT);
+        control(EPOLL_CTL_MOD, descriptor, interest | ONE_SHOT);
     }
 
     /// Stops watching a descriptor, if it is watched.
     public void remove(int descriptor) throws KernelException {
-        control(REMOVE, descriptor, 0);
+        control(EPOLL_CTL_DEL, descriptor, 0);
     }
 
     private void control(int operation, int descriptor, int interest) throws KernelException {
@@ -85,7 +85,7 @@ public final class Epoll implements AutoCloseable {
             event.set(JAVA_INT_UNALIGNED, DATA_OFFSET, descriptor);
             return (int) CONTROL.invokeExact(state, epoll, operation, descriptor, event);
         });
-        if (operation != REMOVE || result != -KernelException.ENOENT) {
+        if (operation != EPOLL_CTL_DEL || result != -KernelException.ENOENT) {
             Bindings.requireSuccess("epoll_ctl", result);
         }
     }
@@ -96,7 +96,7 @@ public final class Epoll implements AutoCloseable {
     /// @return the number of descriptors in `ready`; 0 after [#wake] or a signal
     public int await(int[] ready) throws KernelException {
         try {
-            int count = (int) WAIT.invokeExact(waitState, epoll, events, Math.min(MOST_EVENTS, ready.length), -1);
+            int count = (int) WAIT.invokeExact(waitState, epoll, events, Math.min(EVENTS_PER_WAIT_MAX, ready.length), -1);
             if (count < 0) {
                 if (Bindings.errno(waitState) == KernelException.EINTR) {
                     return 0;
@@ -106,8 +106,8 @@ public final class Epoll implements AutoCloseable {
             int kept = 0;
             for (int i = 0; i < count; i++) {
                 int descriptor = events.get(JAVA_INT_UNALIGNED, (long) i * EVENT_BYTES + DATA_OFFSET);
-                if (descriptor == wake) {
-                    int _ = NamedPipes.read(wake, drained);
+                if (descriptor == wakeDescriptor) {
+                    int _ = NamedPipes.read(wakeDescriptor, wakeReadBuffer);
                 } else {
                     ready[kept++] = descriptor;
                 }
@@ -123,14 +123,14 @@ public final class Epoll implements AutoCloseable {
     /// Makes [#await] return. Does nothing after [#close], when the descriptor's number may be another file's.
     public synchronized void wake() throws KernelException {
         if (!isClosed) {
-            int _ = NamedPipes.write(wake, one);
+            int _ = NamedPipes.write(wakeDescriptor, wakeIncrement);
         }
     }
 
     @Override
     public synchronized void close() {
         isClosed = true;
-        NamedPipes.close(wake);
+        NamedPipes.close(wakeDescriptor);
         NamedPipes.close(epoll);
         arena.close();
     }

@@ -18,7 +18,7 @@ public final class ExtendedAttributes {
     public static final int LONGEST_BYTES = 65536;
 
     /// On XFS and tmpfs, one file can have thousands of the longest values.
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int TOTAL_BYTES_MAX = 1 << 20;
 
     private static final int E2BIG = 7;
     private static final int ENODATA = 61;
@@ -45,7 +45,7 @@ public final class ExtendedAttributes {
                 int length = attempt(READ, file, names.address() + at, value.address(), LONGEST_BYTES);
                 if (length != -ENODATA) {
                     total += Bindings.requireSuccess("read attribute " + name, length);
-                    Bindings.requireSuccess("read more than 1 MiB of a file's attributes", total > MOST_BYTES ? -E2BIG : 0);
+                    Bindings.requireSuccess("read more than 1 MiB of a file's attributes", total > TOTAL_BYTES_MAX ? -E2BIG : 0);
                     found.put(name, value.asSlice(0, length).toArray(JAVA_BYTE));
                 }
                 at += name.length() + 1;

@@ -13,10 +13,10 @@ import java.lang.invoke.MethodHandle;
 /// Capabilities that a program file gives its processes, as `setcap` sets them: the extended attribute
 /// `security.capability` (capabilities(7)). Java reads only attributes that begin with `user.`.
 public final class FileCapabilities {
-    private static final String NAME = "security.capability";
+    private static final String ATTRIBUTE_NAME = "security.capability";
     private static final int ENODATA = 61;
     /// The kernel's newest form has 24 bytes.
-    private static final int BYTES = 64;
+    private static final int BUFFER_BYTES = 64;
 
     private static final MethodHandle READ =
             Bindings.bind("lgetxattr", FunctionDescriptor.of(JAVA_LONG, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG));
@@ -29,13 +29,13 @@ public final class FileCapabilities {
     /// @return the attribute as the kernel stores it; empty if the file has none
     public static byte[] read(byte[] path) throws KernelException {
         try (var arena = Arena.ofConfined()) {
-            MemorySegment value = arena.allocate(BYTES);
+            MemorySegment value = arena.allocate(BUFFER_BYTES);
             int length = Bindings.attempt((_, state) ->
-                    (long) READ.invokeExact(state, toCString(arena, path), arena.allocateFrom(NAME), value, (long) BYTES));
+                    (long) READ.invokeExact(state, toCString(arena, path), arena.allocateFrom(ATTRIBUTE_NAME), value, (long) BUFFER_BYTES));
             if (length == -ENODATA || length == -KernelException.EOPNOTSUPP) {
                 return new byte[0];
             }
-            return value.asSlice(0, Bindings.requireSuccess("lgetxattr " + NAME, length))
+            return value.asSlice(0, Bindings.requireSuccess("lgetxattr " + ATTRIBUTE_NAME, length))
                     .toArray(JAVA_BYTE);
         }
     }
@@ -45,10 +45,10 @@ public final class FileCapabilities {
     /// @param path the file's name in bytes; a symbolic link is not followed
     /// @param capabilities the capabilities as [#read] returns them
     public static void write(byte[] path, byte[] capabilities) throws KernelException {
-        Bindings.call("lsetxattr " + NAME, (arena, state) -> (int) WRITE.invokeExact(
+        Bindings.call("lsetxattr " + ATTRIBUTE_NAME, (arena, state) -> (int) WRITE.invokeExact(
                 state,
                 toCString(arena, path),
-                arena.allocateFrom(NAME),
+                arena.allocateFrom(ATTRIBUTE_NAME),
                 arena.allocateFrom(JAVA_BYTE, capabilities),
                 (long) capabilities.length,
                 0));

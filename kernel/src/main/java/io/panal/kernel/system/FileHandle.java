@@ -45,7 +45,7 @@ public final class FileHandle implements Closeable {
     private static final int STATX_BASIC_STATS = 0x7ff;
     private static final long UTIME_OMIT = (1L << 30) - 2;
     private static final long SECOND_NANOS = 1_000_000_000;
-    private static final int ATTEMPTS = 64;
+    private static final int OPEN_ATTEMPTS_MAX = 64;
     private static final int PAGE_BYTES = 4096;
     private static final MethodHandle SYSCALL = bind("syscall");
     private static final MethodHandle STATX = bind("statx");
@@ -62,10 +62,10 @@ public final class FileHandle implements Closeable {
     private static final MethodHandle SET_MODE = bind("fchmodat");
 
     /// Opened once, because a [PrivateRoot] has no `/proc`, or a stranger's.
-    private static final int DESCRIPTORS = openProcSelfFd();
+    private static final int PROC_SELF_FD = openProcSelfFd();
 
     /// Java cannot load classes in a [PrivateRoot]. Naming them here loads them before.
-    static final List<Class<?>> NEEDED_INSIDE =
+    static final List<Class<?>> PRELOADED_CLASSES =
             List.of(Facts.class, Inode.class, NameConsumer.class, ContentStream.class, OpenDescriptor.class, KernelException.class);
 
     private final int descriptor;
@@ -198,7 +198,7 @@ public final class FileHandle implements Closeable {
         if (!facts.isRegular() && !facts.isDirectory()) {
             throw new IOException("neither a regular file nor a directory");
         }
-        return open(DESCRIPTORS, bytes(descriptor), flags | O_RDONLY_CLOEXEC, 0);
+        return open(PROC_SELF_FD, bytes(descriptor), flags | O_RDONLY_CLOEXEC, 0);
     }
 
     /// A path to this very file while the handle is open, to mount it or connect to it. Not for a [PrivateRoot].
@@ -213,7 +213,7 @@ public final class FileHandle implements Closeable {
         if (!facts.isRegular()) {
             throw new IOException("not a regular file");
         }
-        return new ContentStream(open(DESCRIPTORS, bytes(descriptor), O_RDONLY_CLOEXEC, 0), facts.sizeBytes());
+        return new ContentStream(open(PROC_SELF_FD, bytes(descriptor), O_RDONLY_CLOEXEC, 0), facts.sizeBytes());
     }
 
     /// The target of a symbolic link.
@@ -237,7 +237,7 @@ public final class FileHandle implements Closeable {
 
     /// Another handle of this file, with its present facts.
     public FileHandle duplicate() throws KernelException {
-        return new FileHandle(open(DESCRIPTORS, bytes(descriptor), O_PATH_CLOEXEC, 0));
+        return new FileHandle(open(PROC_SELF_FD, bytes(descriptor), O_PATH_CLOEXEC, 0));
     }
 
     public void setOwner(long user, long group) throws KernelException {
@@ -249,7 +249,7 @@ public final class FileHandle implements Closeable {
     /// Not for a symbolic link, which has no permissions.
     public void setPermissions(int mode) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
-            call("set mode", SET_MODE, DESCRIPTORS, toCString(arena, bytes(descriptor)), mode & 07777, 0, 0);
+            call("set mode", SET_MODE, PROC_SELF_FD, toCString(arena, bytes(descriptor)), mode & 07777, 0, 0);
         }
     }
 
@@ -258,7 +258,7 @@ public final class FileHandle implements Closeable {
         try (Arena arena = Arena.ofConfined()) {
             long seconds = Math.floorDiv(nanos, SECOND_NANOS);
             var times = arena.allocateFrom(JAVA_LONG, 0, UTIME_OMIT, seconds, Math.floorMod(nanos, SECOND_NANOS));
-            call("set times", SET_TIMES, DESCRIPTORS, toCString(arena, bytes(descriptor)), times.address(), 0, 0);
+            call("set times", SET_TIMES, PROC_SELF_FD, toCString(arena, bytes(descriptor)), times.address(), 0, 0);
         }
     }
 
@@ -266,7 +266,7 @@ public final class FileHandle implements Closeable {
     public void createHardLink(byte[] name, FileHandle file) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             long from = toCString(arena, bytes(file.descriptor));
-            call("link", LINK, DESCRIPTORS, from, descriptor, toCString(arena, name), AT_SYMLINK_FOLLOW);
+            call("link", LINK, PROC_SELF_FD, from, descriptor, toCString(arena, name), AT_SYMLINK_FOLLOW);
         }
     }
 
@@ -313,8 +313,8 @@ public final class FileHandle implements Closeable {
     /// Deletes a name in this directory, or an absolute path.
     void delete(byte[] name, boolean isDirectory) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
-            String asked = "delete " + new String(name, UTF_8);
-            call(asked, UNLINK, descriptor, toCString(arena, name), isDirectory ? AT_REMOVEDIR : 0, 0, 0);
+            String description = "delete " + new String(name, UTF_8);
+            call(description, UNLINK, descriptor, toCString(arena, name), isDirectory ? AT_REMOVEDIR : 0, 0, 0);
         }
     }
 
@@ -331,24 +331,24 @@ public final class FileHandle implements Closeable {
 
     private static final class ContentStream extends BlockInput {
         private final int descriptor;
-        private long left;
+        private long remainingBytes;
         private boolean isClosed;
 
         ContentStream(int descriptor, long sizeBytes) {
             this.descriptor = descriptor;
-            this.left = sizeBytes;
+            this.remainingBytes = sizeBytes;
         }
 
         @Override
         public int read(byte[] bytes, int start, int length) throws IOException {
-            if (length == 0 || left == 0) {
+            if (length == 0 || remainingBytes == 0) {
                 return length == 0 ? 0 : -1;
             }
             try (Arena arena = Arena.ofConfined()) {
-                MemorySegment piece = arena.allocate(Math.min(length, left));
+                MemorySegment piece = arena.allocate(Math.min(length, remainingBytes));
                 int count = call("read", READ, descriptor, piece.address(), piece.byteSize(), 0, 0);
                 MemorySegment.copy(piece, JAVA_BYTE, 0, bytes, start, count);
-                left -= count;
+                remainingBytes -= count;
                 return count == 0 ? -1 : count;
             }
         }
@@ -357,7 +357,7 @@ public final class FileHandle implements Closeable {
         public void close() throws IOException {
             if (!isClosed) {
                 isClosed = true;
-                left = 0;
+                remainingBytes = 0;
                 SystemCalls.close(descriptor);
             }
         }
@@ -378,14 +378,14 @@ public final class FileHandle implements Closeable {
 
     private static int open(int directory, byte[] path, long flags, long resolve) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
-            String asked = "open " + new String(path, UTF_8);
+            String description = "open " + new String(path, UTF_8);
             MemorySegment how = arena.allocateFrom(JAVA_LONG, flags, 0, resolve);
             for (int attempt = 1; ; attempt++) {
                 try {
-                    return call(asked, SYSCALL, OPENAT2, directory, toCString(arena, path), how.address(), how.byteSize());
+                    return call(description, SYSCALL, OPENAT2, directory, toCString(arena, path), how.address(), how.byteSize());
                 } catch (KernelException refused) {
                     // The kernel gives up on `..` if anything on the host is renamed or mounted at the same time.
-                    if (refused.error() != KernelException.EAGAIN || attempt == ATTEMPTS) {
+                    if (refused.error() != KernelException.EAGAIN || attempt == OPEN_ATTEMPTS_MAX) {
                         throw refused;
                     }
                 }
@@ -409,8 +409,8 @@ public final class FileHandle implements Closeable {
                 name, FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG), 1);
     }
 
-    private static int call(String asked, MethodHandle function, long a, long b, long c, long d, long e)
+    private static int call(String description, MethodHandle function, long a, long b, long c, long d, long e)
             throws KernelException {
-        return Bindings.call(asked, (_, state) -> (int) function.invokeExact(state, a, b, c, d, e));
+        return Bindings.call(description, (_, state) -> (int) function.invokeExact(state, a, b, c, d, e));
     }
 }

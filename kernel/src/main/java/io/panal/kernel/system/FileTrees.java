@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
 /// [FileHandle#of].
 public final class FileTrees {
     /// Each level takes two descriptors and a part of the stack.
-    private static final int DEEPEST = 128;
+    private static final int DEPTH_MAX = 128;
 
     /// Limits the names that a walk holds to sort them.
     private static final int SORTED_BYTES_MAX = 4 << 20;
@@ -27,7 +27,7 @@ public final class FileTrees {
     private static final int UNORDERED_BYTES_MAX = 64 << 10;
 
     /// Java cannot load classes in a [PrivateRoot]. Naming them here loads them before.
-    static final List<Class<?>> NEEDED_INSIDE = List.of(Visitor.class, Walk.class, Deletion.class, TooDeep.class);
+    static final List<Class<?>> PRELOADED_CLASSES = List.of(Visitor.class, Walk.class, Deletion.class, TooDeep.class);
 
     /// Receives each file of a tree, a directory before its content.
     public interface Visitor {
@@ -41,7 +41,7 @@ public final class FileTrees {
         private static final long serialVersionUID = 1L;
 
         TooDeep() {
-            super("directories are nested more than %d deep: move or delete the deepest".formatted(DEEPEST));
+            super("directories are nested more than %d deep: move or delete the deepest".formatted(DEPTH_MAX));
         }
     }
 
@@ -68,15 +68,15 @@ public final class FileTrees {
     }
 
     private static final class Walk {
-        private static final int OBJECT_BYTES = 32;
+        private static final int NAME_OVERHEAD_BYTES = 32;
 
         private final Visitor visitor;
-        private final Optional<BiConsumer<byte[], FileHandle.Inode>> files;
+        private final Optional<BiConsumer<byte[], FileHandle.Inode>> nonDirectoryConsumer;
         private long freeBytes;
 
         Walk(Visitor visitor, Optional<BiConsumer<byte[], FileHandle.Inode>> files, long freeBytes) {
             this.freeBytes = freeBytes;
-            this.files = files;
+            this.nonDirectoryConsumer = files;
             this.visitor = visitor;
         }
 
@@ -84,13 +84,13 @@ public final class FileTrees {
             if (!visitor.visit(path, file) || !file.facts().isDirectory()) {
                 return;
             }
-            if (depth > DEEPEST) {
+            if (depth > DEPTH_MAX) {
                 throw new TooDeep();
             }
             List<byte[]> waiting = new ArrayList<>();
             file.list(name -> {
                 if (freeBytes > 0) {
-                    freeBytes -= name.length + OBJECT_BYTES;
+                    freeBytes -= name.length + NAME_OVERHEAD_BYTES;
                     waiting.add(name);
                 } else {
                     visitEntry(file, path, name, depth);
@@ -101,16 +101,16 @@ public final class FileTrees {
                 visitEntry(file, path, name, depth);
             }
             for (byte[] name : waiting) {
-                freeBytes += name.length + OBJECT_BYTES;
+                freeBytes += name.length + NAME_OVERHEAD_BYTES;
             }
         }
 
         private void visitEntry(FileHandle directory, byte[] path, byte[] name, int depth) throws IOException {
             FileHandle inner;
             try {
-                Optional<FileHandle.Inode> inode = files.isPresent() ? directory.inodeOfFile(name) : Optional.empty();
+                Optional<FileHandle.Inode> inode = nonDirectoryConsumer.isPresent() ? directory.inodeOfFile(name) : Optional.empty();
                 if (inode.isPresent()) {
-                    files.orElseThrow().accept(joinPath(path, name), inode.get());
+                    nonDirectoryConsumer.orElseThrow().accept(joinPath(path, name), inode.get());
                     return;
                 }
                 inner = directory.resolveNoFollow(name);
@@ -136,19 +136,19 @@ public final class FileTrees {
 
     /// The size of the regular files in the first 128 levels; zero if the tree does not exist.
     public static long sizeBytes(Path tree) throws IOException {
-        long[] sum = {0};
+        long[] totalBytes = {0};
         try {
             walkUnordered(
                     FileHandle.bytes(tree),
                     (path, file) -> {
-                        sum[0] = addFileSize(sum[0], file);
-                        return depth(path) <= DEEPEST;
+                        totalBytes[0] = addFileSize(totalBytes[0], file);
+                        return depth(path) <= DEPTH_MAX;
                     },
                     Optional.empty());
         } catch (KernelException refused) {
             refused.rethrowUnless(KernelException.ENOENT);
         }
-        return sum[0];
+        return totalBytes[0];
     }
 
     /// When a regular file of a tree was last modified; the epoch if it has none.
@@ -160,7 +160,7 @@ public final class FileTrees {
                     if (file.facts().isRegular() && file.facts().modified().isAfter(latest[0])) {
                         latest[0] = file.facts().modified();
                     }
-                    return depth(path) <= DEEPEST;
+                    return depth(path) <= DEPTH_MAX;
                 },
                 Optional.empty());
         return latest[0];
@@ -168,15 +168,15 @@ public final class FileTrees {
 
     private static int depth(byte[] path) {
         int depth = 1;
-        for (byte each : path) {
-            depth += each == '/' ? 1 : 0;
+        for (byte pathByte : path) {
+            depth += pathByte == '/' ? 1 : 0;
         }
         return depth;
     }
 
     /// A few sparse files would overflow the sum.
-    private static long addFileSize(long sum, FileHandle file) {
-        return file.facts().isRegular() ? sum + Math.min(file.facts().sizeBytes(), Long.MAX_VALUE - sum) : sum;
+    private static long addFileSize(long totalBytes, FileHandle file) {
+        return file.facts().isRegular() ? totalBytes + Math.min(file.facts().sizeBytes(), Long.MAX_VALUE - totalBytes) : totalBytes;
     }
 
     /// Deletes a file, or a tree of any depth, if it exists.
@@ -207,9 +207,9 @@ public final class FileTrees {
 
     private static long delete(byte[] tree, Deletion deletion) throws IOException {
         try (FileHandle top = FileHandle.of(tree)) {
-            deletion.bytes = addFileSize(0, top);
-            for (boolean again = top.facts().isDirectory(); again; again = deletion.hasLifted) {
-                deletion.hasLifted = false;
+            deletion.deletedBytes = addFileSize(0, top);
+            for (boolean again = top.facts().isDirectory(); again; again = deletion.needsAnotherPass) {
+                deletion.needsAnotherPass = false;
                 deletion.deleteEntries(top, top, 0);
             }
             top.delete(tree, top.facts().isDirectory());
@@ -219,37 +219,37 @@ public final class FileTrees {
                         "cannot delete %s: %s".formatted(new String(tree, UTF_8), refused.getMessage()), refused);
             }
         }
-        return deletion.bytes;
+        return deletion.deletedBytes;
     }
 
     /// Moves directories that are too deep to the top, where the next round finds them.
     private static final class Deletion {
-        private final boolean knowsSubvolumes;
-        private long bytes;
-        private boolean hasLifted;
+        private final boolean deletesSubvolumes;
+        private long deletedBytes;
+        private boolean needsAnotherPass;
 
-        Deletion(boolean knowsSubvolumes) {
-            this.knowsSubvolumes = knowsSubvolumes;
+        Deletion(boolean deletesSubvolumes) {
+            this.deletesSubvolumes = deletesSubvolumes;
         }
 
         void deleteEntries(FileHandle top, FileHandle directory, int depth) throws IOException {
             directory.list(name -> {
                 try (FileHandle file = directory.resolveInSameMount(name)) {
-                    if (knowsSubvolumes && Btrfs.deleteIfSubvolume(directory, name, file)) {
+                    if (deletesSubvolumes && Btrfs.deleteIfSubvolume(directory, name, file)) {
                         return;
                     }
                     boolean isDirectory = file.facts().isDirectory();
-                    if (isDirectory && depth == DEEPEST) {
+                    if (isDirectory && depth == DEPTH_MAX) {
                         long fresh = ThreadLocalRandom.current().nextLong();
                         directory.move(name, top, FileHandle.bytes("deep" + fresh));
-                        hasLifted = true;
+                        needsAnotherPass = true;
                         return;
                     }
                     if (isDirectory) {
                         deleteEntries(top, file, depth + 1);
                     }
                     directory.delete(name, isDirectory);
-                    bytes = addFileSize(bytes, file);
+                    deletedBytes = addFileSize(deletedBytes, file);
                 } catch (KernelException refused) {
                     refused.rethrowUnless(KernelException.ENOENT);
                 }

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 /// Mounts and unmounts file systems in this process's mount namespace.
 public final class HostMounts {
-    private static final Path TABLE = Path.of("/proc/self/mountinfo");
-    private static final int TARGET_FIELD = 4;
+    private static final Path MOUNTINFO = Path.of("/proc/self/mountinfo");
+    private static final int MOUNT_POINT_FIELD = 4;
     private static final Duration DETACH_POLL_INTERVAL = Duration.ofMillis(200);
 
     private static final long READ_ONLY = 1;
@@ -24,7 +24,7 @@ public final class HostMounts {
     /// Options of mount(8) that the kernel takes as flags. Options that only disable such a flag are in `DEFAULTS`.
     ///
     /// Source: `linux/mount.h`.
-    private static final Map<String, Long> BITS = Map.ofEntries(
+    private static final Map<String, Long> FLAGS_BY_OPTION = Map.ofEntries(
             Map.entry("ro", READ_ONLY),
             Map.entry("nosuid", 2L),
             Map.entry("nodev", 4L),
@@ -83,8 +83,8 @@ public final class HostMounts {
         long propagation = 0;
         List<String> ofFileSystem = new ArrayList<>();
         for (String option : options) {
-            if (BITS.containsKey(option)) {
-                bits |= BITS.getOrDefault(option, 0L);
+            if (FLAGS_BY_OPTION.containsKey(option)) {
+                bits |= FLAGS_BY_OPTION.getOrDefault(option, 0L);
             } else if (PROPAGATIONS.containsKey(option)) {
                 propagation = PROPAGATIONS.getOrDefault(option, 0L);
             } else if (!DEFAULTS.contains(option) && !option.isEmpty()) {
@@ -120,11 +120,11 @@ public final class HostMounts {
             }
             // The kernel accepts options of at most one page (4 KiB), and the paths of many layers are
             // longer.
-            String lower = open.stream().map(each -> each.path().toString()).collect(Collectors.joining(":"));
+            String lower = open.stream().map(layer -> layer.path().toString()).collect(Collectors.joining(":"));
             SystemCalls.mount("overlay", target, "overlay", READ_ONLY, "lowerdir=" + lower);
         } finally {
-            for (FileHandle each : open) {
-                each.close();
+            for (FileHandle layer : open) {
+                layer.close();
             }
         }
     }
@@ -132,9 +132,9 @@ public final class HostMounts {
     /// Binds a file or directory inside `directory` to a target, which is created. A symbolic link that leads out
     /// of `directory` is refused.
     ///
-    /// @param below relative path of the file or directory
-    public static void bindBelow(Path directory, String below, Path target) throws IOException {
-        try (FileHandle found = FileHandle.resolveBeneath(directory, below)) {
+    /// @param subpath relative path of the file or directory
+    public static void bindBelow(Path directory, String subpath, Path target) throws IOException {
+        try (FileHandle found = FileHandle.resolveBeneath(directory, subpath)) {
             if (found.facts().isDirectory()) {
                 Files.createDirectories(target);
             } else if (!Files.exists(target)) {
@@ -160,8 +160,8 @@ public final class HostMounts {
                 .replace(" ", "\\040")
                 .replace("\t", "\\011")
                 .replace("\n", "\\012");
-        try (Stream<String> lines = Files.lines(TABLE)) {
-            return lines.filter(line -> line.split(" ", TARGET_FIELD + 2)[TARGET_FIELD].equals(place))
+        try (Stream<String> lines = Files.lines(MOUNTINFO)) {
+            return lines.filter(line -> line.split(" ", MOUNT_POINT_FIELD + 2)[MOUNT_POINT_FIELD].equals(place))
                     .count();
         }
     }

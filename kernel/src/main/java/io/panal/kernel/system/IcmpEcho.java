@@ -21,41 +21,41 @@ public final class IcmpEcho implements Closeable {
     private static final int ICMP = 1;
     private static final int SOL_RAW = 255;
     private static final int ICMP_FILTER = 1;
-    private static final byte REPLY = 0;
-    private static final byte QUESTION = 8;
+    private static final byte ECHO_REPLY = 0;
+    private static final byte ECHO_REQUEST = 8;
 
     private static final int ICMPV6 = 58;
     private static final int ICMPV6_FILTER = 1;
-    private static final byte REPLY6 = (byte) 129;
-    private static final byte QUESTION6 = (byte) 128;
+    private static final byte ECHO_REPLY6 = (byte) 129;
+    private static final byte ECHO_REQUEST6 = (byte) 128;
     /// A bit for each ICMPv6 type, set for the types to discard: all except echo replies.
     private static final int[] ONLY_REPLIES6 = {-1, -1, -1, -1, ~(1 << 1), -1, -1, -1};
 
     private static final int HEADER_BYTES = 8;
     private static final int IPV6_BYTES = 16;
-    private static final int SENDER = 12;
+    private static final int SOURCE_ADDRESS_OFFSET = 12;
     private static final int RECEIVE_BYTES = 2048;
 
     private final int descriptor;
     private final Optional<Integer> descriptor6;
     private final byte[] identifier = new byte[2];
     private final Arena arena = Arena.ofConfined();
-    private final MemorySegment question = arena.allocate(HEADER_BYTES);
-    private final MemorySegment question6 = arena.allocate(HEADER_BYTES + IPV6_BYTES);
+    private final MemorySegment echoRequest = arena.allocate(HEADER_BYTES);
+    private final MemorySegment echoRequest6 = arena.allocate(HEADER_BYTES + IPV6_BYTES);
     private final MemorySegment response = arena.allocate(RECEIVE_BYTES);
     private final MemorySegment target = Sockets.ipv4Target(arena);
     private final MemorySegment target6 = Sockets.ipv6Target(arena);
-    private final MemorySegment state = Bindings.state(arena);
+    private final MemorySegment callState = Bindings.state(arena);
 
     private IcmpEcho(int descriptor, Optional<Integer> descriptor6) {
         this.descriptor = descriptor;
         this.descriptor6 = descriptor6;
         new Random().nextBytes(identifier);
-        byte[] message = {QUESTION, 0, 0, 0, identifier[0], identifier[1], 0, 0};
+        byte[] message = {ECHO_REQUEST, 0, 0, 0, identifier[0], identifier[1], 0, 0};
         ByteBuffer.wrap(message).putShort(2, Checksums.of(message));
-        question.copyFrom(MemorySegment.ofArray(message));
+        echoRequest.copyFrom(MemorySegment.ofArray(message));
         // The kernel computes the checksum of ICMPv6 messages.
-        question6.copyFrom(MemorySegment.ofArray(new byte[] {QUESTION6, 0, 0, 0, identifier[0], identifier[1], 0, 0}));
+        echoRequest6.copyFrom(MemorySegment.ofArray(new byte[] {ECHO_REQUEST6, 0, 0, 0, identifier[0], identifier[1], 0, 0}));
     }
 
     /// Opens the sockets in a namespace. Only the calling thread may use and close the result.
@@ -63,7 +63,7 @@ public final class IcmpEcho implements Closeable {
     /// @throws KernelException without the capability CAP_NET_RAW
     public static IcmpEcho open(NetworkNamespace namespace) throws IOException {
         int descriptor = namespace.enter(() -> Sockets.ipv4Socket(ICMP));
-        Sockets.setOption(descriptor, SOL_RAW, ICMP_FILTER, ~(1 << REPLY));
+        Sockets.setOption(descriptor, SOL_RAW, ICMP_FILTER, ~(1 << ECHO_REPLY));
         return new IcmpEcho(descriptor, namespace.enter(IcmpEcho::openIpv6));
     }
 
@@ -88,34 +88,34 @@ public final class IcmpEcho implements Closeable {
     public boolean request(InetAddress host) {
         byte[] address = host.getAddress();
         if (host instanceof Inet4Address) {
-            return Sockets.sendTo(descriptor, question, target, address, state);
+            return Sockets.sendTo(descriptor, echoRequest, target, address, callState);
         }
         // A raw IPv6 socket does not return the sender's address, but a reply repeats the request's content.
-        MemorySegment.copy(address, 0, question6, ValueLayout.JAVA_BYTE, HEADER_BYTES, IPV6_BYTES);
-        return descriptor6.isPresent() && Sockets.sendTo(descriptor6.get(), question6, target6, address, state);
+        MemorySegment.copy(address, 0, echoRequest6, ValueLayout.JAVA_BYTE, HEADER_BYTES, IPV6_BYTES);
+        return descriptor6.isPresent() && Sockets.sendTo(descriptor6.get(), echoRequest6, target6, address, callState);
     }
 
     /// The hosts that have replied since the last call. Returns at once.
     public Set<InetAddress> replies() throws IOException {
-        Set<InetAddress> answered = new HashSet<>();
-        for (int length = Sockets.receiveNow(descriptor, response, state);
+        Set<InetAddress> responders = new HashSet<>();
+        for (int length = Sockets.receiveNow(descriptor, response, callState);
                 length >= 0;
-                length = Sockets.receiveNow(descriptor, response, state)) {
+                length = Sockets.receiveNow(descriptor, response, callState)) {
             int message = length == 0 ? 0 : (responseByteAt(0) & 0xf) * 4;
-            if (length >= message + HEADER_BYTES && isReplyToOwnRequest(message, REPLY)) {
-                answered.add(responseAddressAt(SENDER, 4));
+            if (length >= message + HEADER_BYTES && isReplyToOwnRequest(message, ECHO_REPLY)) {
+                responders.add(responseAddressAt(SOURCE_ADDRESS_OFFSET, 4));
             }
         }
         if (descriptor6.isPresent()) {
-            for (int length = Sockets.receiveNow(descriptor6.get(), response, state);
+            for (int length = Sockets.receiveNow(descriptor6.get(), response, callState);
                     length >= 0;
-                    length = Sockets.receiveNow(descriptor6.get(), response, state)) {
-                if (length == HEADER_BYTES + IPV6_BYTES && isReplyToOwnRequest(0, REPLY6)) {
-                    answered.add(responseAddressAt(HEADER_BYTES, IPV6_BYTES));
+                    length = Sockets.receiveNow(descriptor6.get(), response, callState)) {
+                if (length == HEADER_BYTES + IPV6_BYTES && isReplyToOwnRequest(0, ECHO_REPLY6)) {
+                    responders.add(responseAddressAt(HEADER_BYTES, IPV6_BYTES));
                 }
             }
         }
-        return answered;
+        return responders;
     }
 
     private InetAddress responseAddressAt(int offset, int length) throws IOException {
@@ -126,8 +126,8 @@ public final class IcmpEcho implements Closeable {
         return response.get(ValueLayout.JAVA_BYTE, offset);
     }
 
-    private boolean isReplyToOwnRequest(int message, byte kind) {
-        return responseByteAt(message) == kind && responseByteAt(message + 4) == identifier[0] && responseByteAt(message + 5) == identifier[1];
+    private boolean isReplyToOwnRequest(int icmpOffset, byte replyType) {
+        return responseByteAt(icmpOffset) == replyType && responseByteAt(icmpOffset + 4) == identifier[0] && responseByteAt(icmpOffset + 5) == identifier[1];
     }
 
     @Override

@@ -31,12 +31,12 @@ public final class KernelException extends IOException {
     private final int error;
 
     /// @param error positive errno, see errno(3)
-    public KernelException(String asked, int error) {
-        this(asked, error, "");
+    public KernelException(String operation, int error) {
+        this(operation, error, "");
     }
 
-    public KernelException(String asked, int error, String explanation) {
-        super(asked + ": " + describeErrno(error) + (explanation.isEmpty() ? "" : ": " + explanation));
+    public KernelException(String operation, int error, String explanation) {
+        super(operation + ": " + describeErrno(error) + (explanation.isEmpty() ? "" : ": " + explanation));
         this.error = error;
     }
 

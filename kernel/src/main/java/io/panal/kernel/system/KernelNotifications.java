@@ -10,16 +10,16 @@ import java.lang.foreign.MemorySegment;
 /// It does not tell what changed. Its netlink socket stays in the namespace in which it was opened. Source:
 /// rtnetlink(7), the multicast groups of `linux/rtnetlink.h` and `linux/xfrm.h`.
 public final class KernelNotifications implements Closeable {
-    private static final int ROUTE = 0;
-    private static final int LINKS = 1;
-    private static final int NEIGHBOURS = 4;
-    private static final int ADDRESSES = 0x10;
-    private static final int ROUTES = 0x40;
-    private static final int RULES = 0x80;
-    private static final int ADDRESSES6 = 0x100;
-    private static final int XFRM = 6;
-    private static final int ASSOCIATIONS = 4;
-    private static final int POLICIES = 8;
+    private static final int NETLINK_ROUTE = 0;
+    private static final int RTMGRP_LINK = 1;
+    private static final int RTMGRP_NEIGH = 4;
+    private static final int RTMGRP_IPV4_IFADDR = 0x10;
+    private static final int RTMGRP_IPV4_ROUTE = 0x40;
+    private static final int RTMGRP_IPV4_RULE = 0x80;
+    private static final int RTMGRP_IPV6_IFADDR = 0x100;
+    private static final int NETLINK_XFRM = 6;
+    private static final int XFRMGRP_SA = 4;
+    private static final int XFRMGRP_POLICY = 8;
     /// The kernel truncates longer notifications.
     private static final int RECEIVE_BYTES = 16;
 
@@ -32,17 +32,17 @@ public final class KernelNotifications implements Closeable {
 
     /// Subscribes to changes of links, addresses, IPv4 routes and routing rules in the calling thread's namespace.
     public static KernelNotifications ofLinksHere() throws IOException {
-        return open(ROUTE, LINKS | ADDRESSES | ADDRESSES6 | ROUTES | RULES);
+        return open(NETLINK_ROUTE, RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR | RTMGRP_IPV4_ROUTE | RTMGRP_IPV4_RULE);
     }
 
     /// Subscribes to changes of links, neighbour entries and FDB entries in the calling thread's namespace.
     public static KernelNotifications ofForwardingHere() throws IOException {
-        return open(ROUTE, LINKS | NEIGHBOURS);
+        return open(NETLINK_ROUTE, RTMGRP_LINK | RTMGRP_NEIGH);
     }
 
     /// Subscribes to changes of IPsec associations and policies in the calling thread's namespace.
     public static KernelNotifications ofIpsecHere() throws IOException {
-        return open(XFRM, ASSOCIATIONS | POLICIES);
+        return open(NETLINK_XFRM, XFRMGRP_SA | XFRMGRP_POLICY);
     }
 
     private static KernelNotifications open(int protocol, int groups) throws IOException {

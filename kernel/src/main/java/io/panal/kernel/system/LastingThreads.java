@@ -14,15 +14,15 @@ import java.util.stream.Stream;
 public final class LastingThreads {
     private static final System.Logger LOG = System.getLogger(LastingThreads.class.getName());
 
-    private static volatile Consumer<String> broken = _ -> {};
+    private static volatile Consumer<String> fatalErrorHandler = _ -> {};
 
     private LastingThreads() {}
 
     /// Until this is called, a failure is only logged.
     ///
-    /// @param end receives the reason; must not block
-    public static void setFatalErrorHandler(Consumer<String> end) {
-        broken = end;
+    /// @param handler receives the reason; must not block
+    public static void setFatalErrorHandler(Consumer<String> handler) {
+        fatalErrorHandler = handler;
     }
 
     public static Thread.Builder virtual(String name) {
@@ -49,7 +49,7 @@ public final class LastingThreads {
         if (Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
                 .limit(10)
                 .noneMatch(LastingThreads::isCausedByShutdown)) {
-            broken.accept("thread %s: %s".formatted(thread.getName(), thrown));
+            fatalErrorHandler.accept("thread %s: %s".formatted(thread.getName(), thrown));
         }
     }
 

@@ -16,8 +16,8 @@ public final class MountProbes {
     /// Enough for an automatic mount, or a disk that must spin up.
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Map<Path, BlockingCall> PROBES = new ConcurrentHashMap<>();
-    private static final Map<Path, BlockingCall> MOUNTS = new ConcurrentHashMap<>();
+    private static final Map<Path, BlockingCall> PENDING_PROBES = new ConcurrentHashMap<>();
+    private static final Map<Path, BlockingCall> PENDING_MOUNTS = new ConcurrentHashMap<>();
 
     private MountProbes() {}
 
@@ -26,7 +26,7 @@ public final class MountProbes {
     /// @throws IOException once it has been silent for 20 seconds
     public static void requireResponsive(Path path) throws IOException {
         // The kernel may answer stat(2) from its cache, but not statfs(2).
-        runOrJoin(PROBES, path, () -> {
+        runOrJoin(PENDING_PROBES, path, () -> {
             long _ = path.toFile().getTotalSpace();
         });
     }
@@ -35,17 +35,17 @@ public final class MountProbes {
     ///
     /// @throws IOException if the work fails, or has taken 20 seconds; it then goes on, and may still succeed
     public static void mount(Path target, BlockingCall.BlockingOperation work) throws IOException {
-        runOrJoin(MOUNTS, target, work);
+        runOrJoin(PENDING_MOUNTS, target, work);
     }
 
     /// Returns whether a file system may still appear at `target`.
     public static boolean isMounting(Path target) {
-        return MOUNTS.containsKey(target);
+        return PENDING_MOUNTS.containsKey(target);
     }
 
     /// Returns the paths whose probe or mount began at least so long ago, and has not ended; sorted.
     public static List<Path> unresponsivePaths(Duration time) {
-        return Stream.concat(PROBES.entrySet().stream(), MOUNTS.entrySet().stream())
+        return Stream.concat(PENDING_PROBES.entrySet().stream(), PENDING_MOUNTS.entrySet().stream())
                 .filter(pending -> pending.getValue().age().compareTo(time) >= 0)
                 .map(Map.Entry::getKey)
                 .distinct()

@@ -109,8 +109,8 @@ public final class NamedPipes {
     }
 
     /// ioctl(2) of any descriptor.
-    static void ioctl(String asked, int descriptor, long request, MemorySegment argument) throws KernelException {
-        Bindings.call(asked, (_, state) -> (int) IOCTL.invokeExact(state, descriptor, request, argument));
+    static void ioctl(String description, int descriptor, long request, MemorySegment argument) throws KernelException {
+        Bindings.call(description, (_, state) -> (int) IOCTL.invokeExact(state, descriptor, request, argument));
     }
 
     /// Closes a descriptor. The kernel frees it even if it reports an error, so errors are ignored.

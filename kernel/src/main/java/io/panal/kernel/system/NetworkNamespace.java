@@ -13,8 +13,8 @@ import java.util.Optional;
 ///
 /// @param path a bind mount of the namespace, or a file below `/proc`
 public record NetworkNamespace(Path path) {
-    private static final Path SELF = Path.of("/proc/self/ns/net");
-    private static final Path THREAD = Path.of("/proc/thread-self/ns/net");
+    private static final Path PROCESS_NAMESPACE = Path.of("/proc/self/ns/net");
+    private static final Path THREAD_NAMESPACE = Path.of("/proc/thread-self/ns/net");
 
     /// Work to do inside a namespace.
     @FunctionalInterface
@@ -24,7 +24,7 @@ public record NetworkNamespace(Path path) {
 
     /// The network namespace of this process.
     public static NetworkNamespace ofProcess() {
-        return new NetworkNamespace(SELF);
+        return new NetworkNamespace(PROCESS_NAMESPACE);
     }
 
     /// Reserves this process's network namespace for a purpose, until the descriptor is closed.
@@ -50,7 +50,7 @@ public record NetworkNamespace(Path path) {
             SystemCalls.newNetworkNamespace();
             Files.createFile(path);
             try {
-                SystemCalls.bindMount(THREAD, path);
+                SystemCalls.bindMount(THREAD_NAMESPACE, path);
                 return work.run();
             } catch (IOException | RuntimeException failure) {
                 new NetworkNamespace(path).remove();
@@ -70,7 +70,7 @@ public record NetworkNamespace(Path path) {
 
     /// Does work inside the namespace.
     public <T> T enter(NamespaceAction<T> work) throws IOException {
-        if (path.equals(SELF)) {
+        if (path.equals(PROCESS_NAMESPACE)) {
             return work.run();
         }
         return SingleUseThread.run(() -> {

@@ -21,8 +21,8 @@ public final class OpenFile implements Closeable {
     private static final int SEEK_DATA = 3;
     private static final int ENXIO = 6;
     private static final int PUNCH_HOLE_KEEP_SIZE = 3;
-    private static final int WRITE = 2;
-    private static final int WAIT_WRITE_WAIT = 7;
+    private static final int SYNC_FILE_RANGE_WRITE = 2;
+    private static final int SYNC_FILE_RANGE_WRITE_AND_WAIT = 7;
     private static final MethodHandle READ_AT = bind("pread");
     private static final MethodHandle WRITE_AT = bind("pwrite");
     private static final MethodHandle SEEK = bind("lseek");
@@ -109,12 +109,12 @@ public final class OpenFile implements Closeable {
 
     /// Starts to write changed pages to the disk, and does not wait.
     public void beginWriteBack() throws KernelException {
-        call("write back", WRITE_BACK, 0, 0, WRITE);
+        call("write back", WRITE_BACK, 0, 0, SYNC_FILE_RANGE_WRITE);
     }
 
     /// Writes changed pages to the disk. The kernel then notices the next write to each page through `mmap`.
     public void writeBack() throws KernelException {
-        call("write back", WRITE_BACK, 0, 0, WAIT_WRITE_WAIT);
+        call("write back", WRITE_BACK, 0, 0, SYNC_FILE_RANGE_WRITE_AND_WAIT);
     }
 
     /// Makes all files of this file's file system survive a power failure.
@@ -147,11 +147,11 @@ public final class OpenFile implements Closeable {
     /// Calls ioctl(2).
     ///
     /// @param argument the kernel may change it
-    void ioctl(String asked, long request, ByteBuffer argument) throws KernelException {
+    void ioctl(String description, long request, ByteBuffer argument) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment memory =
                     arena.allocate(argument.capacity(), Long.BYTES).copyFrom(MemorySegment.ofBuffer(argument));
-            call(asked, CONTROL, request, memory.address(), 0);
+            call(description, CONTROL, request, memory.address(), 0);
             MemorySegment.ofBuffer(argument).copyFrom(memory);
         }
     }
@@ -171,7 +171,7 @@ public final class OpenFile implements Closeable {
                 name, FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG), 1);
     }
 
-    private int call(String asked, MethodHandle function, long a, long b, long c) throws KernelException {
-        return Bindings.call(asked, (_, state) -> (int) (long) function.invokeExact(state, (long) descriptor, a, b, c));
+    private int call(String description, MethodHandle function, long a, long b, long c) throws KernelException {
+        return Bindings.call(description, (_, state) -> (int) (long) function.invokeExact(state, (long) descriptor, a, b, c));
     }
 }

@@ -14,13 +14,13 @@ public final class ParallelQueries {
     private ParallelQueries() {}
 
     /// @return the responses in the order of the parties; late ones are cancelled and not awaited
-    public static <P, R> List<Future<R>> queryAll(List<P> parties, Function<P, Callable<R>> question, Duration timeout)
+    public static <P, R> List<Future<R>> queryAll(List<P> parties, Function<P, Callable<R>> query, Duration timeout)
             throws InterruptedException {
-        ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
+        ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
         try {
-            return askers.invokeAll(parties.stream().map(question).toList(), timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return executor.invokeAll(parties.stream().map(query).toList(), timeout.toMillis(), TimeUnit.MILLISECONDS);
         } finally {
-            askers.shutdownNow();
+            executor.shutdownNow();
         }
     }
 }

@@ -21,10 +21,10 @@ public record PortOwners(Path processes, Path tables) {
     /// For the network namespace of the calling thread.
     public static final PortOwners HERE = new PortOwners(Path.of("/proc"), Path.of("/proc/thread-self/net"));
 
-    private static final int ADDRESS = 1;
-    private static final int STATE = 3;
-    private static final int INODE = 9;
-    private static final String LISTENS = "0A";
+    private static final int LOCAL_ADDRESS_COLUMN = 1;
+    private static final int STATE_COLUMN = 3;
+    private static final int INODE_COLUMN = 9;
+    private static final String STATE_LISTEN = "0A";
 
     /// Who has a socket.
     public sealed interface Owner {
@@ -84,8 +84,8 @@ public record PortOwners(Path processes, Path tables) {
         Map<Integer, String> sockets = new HashMap<>();
         for (String family : List.of("", "6")) {
             for (String[] fields : listeners(protocol, tables.resolve(protocol + family))) {
-                String port = fields[ADDRESS].substring(fields[ADDRESS].indexOf(':') + 1);
-                sockets.putIfAbsent(Integer.parseInt(port, 16), "socket:[" + fields[INODE] + "]");
+                String port = fields[LOCAL_ADDRESS_COLUMN].substring(fields[LOCAL_ADDRESS_COLUMN].indexOf(':') + 1);
+                sockets.putIfAbsent(Integer.parseInt(port, 16), "socket:[" + fields[INODE_COLUMN] + "]");
             }
         }
         return sockets;
@@ -96,9 +96,9 @@ public record PortOwners(Path processes, Path tables) {
         try (Stream<String> lines = Files.lines(table, StandardCharsets.ISO_8859_1)) {
             return lines.skip(1)
                     .map(line -> line.strip().split("\\s+", -1))
-                    .filter(fields -> fields.length > INODE)
+                    .filter(fields -> fields.length > INODE_COLUMN)
                     // Listeners come first, and a server may have a million connections after them.
-                    .takeWhile(fields -> protocol.equals("udp") || fields[STATE].equals(LISTENS))
+                    .takeWhile(fields -> protocol.equals("udp") || fields[STATE_COLUMN].equals(STATE_LISTEN))
                     .toList();
         } catch (IOException | UncheckedIOException _) {
             return List.of();

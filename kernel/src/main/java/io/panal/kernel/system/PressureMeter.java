@@ -18,11 +18,11 @@ import java.util.stream.Stream;
 public final class PressureMeter {
     private static final int THREADS_MAX = 256;
 
-    private final String mount;
-    private final String proc;
-    private final boolean isUnified;
-    private final boolean hasRootFigures;
-    private final CgroupMeter files;
+    private final String cgroupRoot;
+    private final String procRoot;
+    private final boolean isCgroupV2;
+    private final boolean hasRootCgroupPressure;
+    private final CgroupMeter fileReader;
 
     public enum Resource {
         CPU,
@@ -43,12 +43,12 @@ public final class PressureMeter {
         this("/sys/fs/cgroup", "/proc");
     }
 
-    PressureMeter(String mount, String proc) {
-        this.mount = mount;
-        this.proc = proc;
-        isUnified = new File(mount, "cgroup.controllers").exists();
-        files = new CgroupMeter(mount, proc);
-        hasRootFigures = new File(pressureFile("", Resource.CPU)).exists();
+    PressureMeter(String cgroupRoot, String procRoot) {
+        this.cgroupRoot = cgroupRoot;
+        this.procRoot = procRoot;
+        isCgroupV2 = new File(cgroupRoot, "cgroup.controllers").exists();
+        fileReader = new CgroupMeter(cgroupRoot, procRoot);
+        hasRootCgroupPressure = new File(pressureFile("", Resource.CPU)).exists();
     }
 
     /// The nanoseconds in which some process of this host has waited; empty if the kernel does not count them.
@@ -63,11 +63,11 @@ public final class PressureMeter {
     /// The time in which some process of a group has waited, also at its own limit.
     ///
     /// @return empty if the kernel does not count it
-    public OptionalLong waitedNanos(String group, Resource resource) {
+    public OptionalLong waitedNanos(String cgroup, Resource resource) {
         try {
             String file =
-                    group.isEmpty() && !hasRootFigures ? proc + "/pressure/" + resource.word() : pressureFile(group, resource);
-            return OptionalLong.of(1000 * files.lastOfFirstLine(file));
+                    cgroup.isEmpty() && !hasRootCgroupPressure ? procRoot + "/pressure/" + resource.word() : pressureFile(cgroup, resource);
+            return OptionalLong.of(1000 * fileReader.lastOfFirstLine(file));
         } catch (IOException uncounted) {
             return OptionalLong.empty();
         }
@@ -75,9 +75,9 @@ public final class PressureMeter {
 
     /// Stands in for [#waitedNanos] where the kernel has no such figures for groups: the time that the present
     /// threads of one group have spent in the processors' queues, added up. It reads a file for each thread.
-    public OptionalLong queuedNanos(String group) {
+    public OptionalLong queuedNanos(String cgroup) {
         try (Stream<String> threads = Files.lines(
-                Path.of(isUnified ? mount + group + "/cgroup.threads" : mount + "/cpu" + group + "/tasks"))) {
+                Path.of(isCgroupV2 ? cgroupRoot + cgroup + "/cgroup.threads" : cgroupRoot + "/cpu" + cgroup + "/tasks"))) {
             return OptionalLong.of(threads.limit(THREADS_MAX)
                     .mapToLong(this::queuedNanosOfThread)
                     .sum());
@@ -88,40 +88,40 @@ public final class PressureMeter {
 
     private long queuedNanosOfThread(String id) {
         try {
-            long _ = files.readNumber(proc + "/" + id + "/schedstat", "");
-            return files.numberAfter("", 1);
+            long _ = fileReader.readNumber(procRoot + "/" + id + "/schedstat", "");
+            return fileReader.numberAfter("", 1);
         } catch (IOException justEnded) {
             return 0;
         }
     }
 
     /// The length of all periods in which a group has used up its limit of processor time; zero without a limit.
-    public long throttledNanos(String group) {
-        String directory = mount + (isUnified ? "" : "/cpu") + group;
+    public long throttledNanos(String cgroup) {
+        String directory = cgroupRoot + (isCgroupV2 ? "" : "/cpu") + cgroup;
         try {
-            long periods = files.readNumber(directory + "/cpu.stat", "nr_throttled ");
+            long periods = fileReader.readNumber(directory + "/cpu.stat", "nr_throttled ");
             return periods == 0
                     ? 0
                     : 1000
                             * periods
-                            * files.lastOfFirstLine(directory + (isUnified ? "/cpu.max" : "/cpu.cfs_period_us"));
+                            * fileReader.lastOfFirstLine(directory + (isCgroupV2 ? "/cpu.max" : "/cpu.cfs_period_us"));
         } catch (IOException uncounted) {
             return 0;
         }
     }
 
     public CpuState readCpuState() throws IOException {
-        long _ = files.readNumber(proc + "/stat", "cpu ");
+        long _ = fileReader.readNumber(procRoot + "/stat", "cpu ");
         // proc_stat(5): the columns idle and iowait.
-        long ticks = files.numberAfter("cpu ", 3) + files.numberAfter("cpu ", 4);
-        String load = Files.readString(Path.of(proc, "loadavg"));
+        long ticks = fileReader.numberAfter("cpu ", 3) + fileReader.numberAfter("cpu ", 4);
+        String load = Files.readString(Path.of(procRoot, "loadavg"));
         int slash = load.indexOf('/');
         return new CpuState(
                 ticks * CgroupMeter.NANOS_PER_TICK,
                 Long.parseLong(load.substring(load.lastIndexOf(' ', slash) + 1, slash)));
     }
 
-    private String pressureFile(String group, Resource resource) {
-        return mount + (isUnified ? "" : "/unified") + group + "/" + resource.word() + ".pressure";
+    private String pressureFile(String cgroup, Resource resource) {
+        return cgroupRoot + (isCgroupV2 ? "" : "/unified") + cgroup + "/" + resource.word() + ".pressure";
     }
 }

@@ -16,15 +16,15 @@ import java.util.stream.Stream;
 public final class Priority {
     private static final int RAISED_NICE = -10;
     /// The OOM score adjustment, as in the units of Docker and of Panal's package.
-    private static final int PROTECTED = -500;
+    private static final int DAEMON_OOM_SCORE_ADJUSTMENT = -500;
 
     private static final Path OOM_SCORE = Path.of("/proc/self/oom_score_adj");
-    private static final Path THREADS = Path.of("/proc/self/task");
+    private static final Path THREADS_DIRECTORY = Path.of("/proc/self/task");
     private static final int SESSION_FIELD = 3;
     private static final int NICE_FIELD = 16;
     /// Kernels with SCHED_AUTOGROUP first divide processor time between sessions, and then by priority inside each
     /// session.
-    private static final Path SESSION = Path.of("/proc/self/autogroup");
+    private static final Path AUTOGROUP_FILE = Path.of("/proc/self/autogroup");
 
     private Priority() {}
 
@@ -39,15 +39,15 @@ public final class Priority {
                 raise(Integer.parseInt(thread));
             }
         }
-        if (Files.exists(SESSION) && isSessionLeader()) {
-            Files.writeString(SESSION, Integer.toString(RAISED_NICE));
+        if (Files.exists(AUTOGROUP_FILE) && isSessionLeader()) {
+            Files.writeString(AUTOGROUP_FILE, Integer.toString(RAISED_NICE));
         }
     }
 
     /// Makes the kernel kill containers before this process and its children when memory runs out. Needs root.
     public static void protectFromOomKiller() throws IOException {
-        if (oomScoreAdjustment() > PROTECTED) {
-            Files.writeString(OOM_SCORE, Integer.toString(PROTECTED));
+        if (oomScoreAdjustment() > DAEMON_OOM_SCORE_ADJUSTMENT) {
+            Files.writeString(OOM_SCORE, Integer.toString(DAEMON_OOM_SCORE_ADJUSTMENT));
         }
     }
 
@@ -71,7 +71,7 @@ public final class Priority {
     }
 
     private static Set<String> listThreadIds() throws IOException {
-        try (Stream<Path> threads = Files.list(THREADS)) {
+        try (Stream<Path> threads = Files.list(THREADS_DIRECTORY)) {
             return threads.map(thread -> thread.getFileName().toString()).collect(Collectors.toSet());
         }
     }

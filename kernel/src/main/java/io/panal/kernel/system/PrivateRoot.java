@@ -10,10 +10,10 @@ import java.util.Optional;
 /// The work runs on a separate thread in a mount namespace that ends with it. It cannot start threads, and should
 /// not wake virtual ones, which may then take 100 ms.
 public final class PrivateRoot {
-    private static final long PRIVATE_ALL = 16384 | 262144;
+    private static final long PRIVATE_RECURSIVE = 16384 | 262144;
     private static final long READ_ONLY = 1;
-    private static final long BIND_ALL = 4096 | 16384;
-    private static final long BIND_AGAIN = 4096 | 32;
+    private static final long BIND_RECURSIVE = 4096 | 16384;
+    private static final long BIND_REMOUNT = 4096 | 32;
 
     /// A mount that only the work sees.
     ///
@@ -29,9 +29,9 @@ public final class PrivateRoot {
     }
 
     /// Java cannot load classes under another root. Naming them here loads them before.
-    static final List<List<Class<?>>> NEEDED_INSIDE = List.of(
-            FileHandle.NEEDED_INSIDE,
-            FileTrees.NEEDED_INSIDE,
+    static final List<List<Class<?>>> PRELOADED_CLASSES = List.of(
+            FileHandle.PRELOADED_CLASSES,
+            FileTrees.PRELOADED_CLASSES,
             List.of(HeldLock.class, Interrupts.class, Interrupts.InterruptibleAction.class, Interrupts.InterruptibleSupplier.class));
 
     private PrivateRoot() {}
@@ -70,7 +70,7 @@ public final class PrivateRoot {
         return SingleUseThread.run(() -> {
             SystemCalls.forbidNewThreads();
             SystemCalls.newMountNamespace();
-            SystemCalls.mount("none", Path.of("/"), "none", PRIVATE_ALL, "");
+            SystemCalls.mount("none", Path.of("/"), "none", PRIVATE_RECURSIVE, "");
             return work.run();
         });
     }
@@ -78,14 +78,14 @@ public final class PrivateRoot {
     /// Mounts on handles, because a container may put a link in the place of a target that is inside a volume.
     private static void mount(Path root, List<Mount> mounts) throws IOException {
         for (Mount mount : mounts) {
-            long flags = (mount.readOnly() ? READ_ONLY : 0) | (mount.type().equals("bind") ? BIND_ALL : 0);
+            long flags = (mount.readOnly() ? READ_ONLY : 0) | (mount.type().equals("bind") ? BIND_RECURSIVE : 0);
             try (FileHandle target = FileHandle.resolveInRoot(root, mount.target())) {
                 SystemCalls.mount(mount.source(), target.path(), mount.type(), flags, mount.data());
             }
             if (mount.readOnly() && mount.type().equals("bind")) {
                 // A bind mount ignores the read-only flag until it is remounted.
                 try (FileHandle mounted = FileHandle.resolveInRoot(root, mount.target())) {
-                    SystemCalls.mount("none", mounted.path(), "none", BIND_AGAIN | READ_ONLY, "");
+                    SystemCalls.mount("none", mounted.path(), "none", BIND_REMOUNT | READ_ONLY, "");
                 }
             }
         }

@@ -18,10 +18,10 @@ public enum SocketFailure {
     NO_SUCH_ADDRESS("assign requested address"),
     OTHER("");
 
-    private final String words;
+    private final String messageFragment;
 
-    SocketFailure(String words) {
-        this.words = words;
+    SocketFailure(String messageFragment) {
+        this.messageFragment = messageFragment;
     }
 
     /// Looks at the first cause of all, so that no text of a peer or a user counts.
@@ -29,11 +29,11 @@ public enum SocketFailure {
         if (failure.getCause() != null) {
             return of(failure.getCause());
         }
-        String said = failure instanceof IOException
+        String message = failure instanceof IOException
                 ? String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT)
                 : "";
         return Stream.of(values())
-                .filter(kind -> said.contains(kind.words))
+                .filter(kind -> message.contains(kind.messageFragment))
                 .findFirst()
                 .orElse(OTHER);
     }

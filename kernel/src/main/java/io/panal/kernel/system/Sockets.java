@@ -69,8 +69,8 @@ public final class Sockets {
         }
     }
 
-    static void bind(String which, int descriptor, MemorySegment address) throws KernelException {
-        Bindings.call("bind " + which, (_, state) ->
+    static void bind(String socketName, int descriptor, MemorySegment address) throws KernelException {
+        Bindings.call("bind " + socketName, (_, state) ->
                 (int) BIND.invokeExact(state, descriptor, address, (int) address.byteSize()));
     }
 
@@ -118,11 +118,11 @@ public final class Sockets {
         return socket("unix", AF_UNIX, SOCK_DGRAM_CLOEXEC, 0);
     }
 
-    /// @param program path of the receiver's socket, at most 107 bytes; `@` as the first character stands for a
+    /// @param socketPath path of the receiver's socket, at most 107 bytes; `@` as the first character stands for a
     ///     name in the abstract namespace
-    static void sendToUnix(int descriptor, Path program, byte[] message) throws KernelException {
+    static void sendToUnix(int descriptor, Path socketPath, byte[] message) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
-            byte[] name = program.toString().getBytes(StandardCharsets.UTF_8);
+            byte[] name = socketPath.toString().getBytes(StandardCharsets.UTF_8);
             boolean isAbstract = name[0] == '@';
             MemorySegment address = arena.allocate(UNIX_SOCKET_ADDRESS_BYTES, 8);
             address.set(JAVA_SHORT, 0, (short) AF_UNIX);
@@ -133,7 +133,7 @@ public final class Sockets {
             // All bytes of an abstract name count, also zeros at its end.
             int length = isAbstract ? 2 + name.length : UNIX_SOCKET_ADDRESS_BYTES;
             MemorySegment content = arena.allocateFrom(JAVA_BYTE, message);
-            Bindings.call("send to unix socket " + program, (_, state) ->
+            Bindings.call("send to unix socket " + socketPath, (_, state) ->
                     (long) SEND_TO.invokeExact(state, descriptor, content, content.byteSize(), 0, address, length));
         }
     }
@@ -155,12 +155,12 @@ public final class Sockets {
         }
     }
 
-    private static int rawSocket(String which, int family, int protocol) throws KernelException {
-        return socket(which, family, SOCK_RAW_CLOEXEC, protocol);
+    private static int rawSocket(String socketName, int family, int protocol) throws KernelException {
+        return socket(socketName, family, SOCK_RAW_CLOEXEC, protocol);
     }
 
-    private static int socket(String which, int family, int type, int protocol) throws KernelException {
-        return Bindings.call("open %s socket".formatted(which), (_, state) ->
+    private static int socket(String socketName, int family, int type, int protocol) throws KernelException {
+        return Bindings.call("open %s socket".formatted(socketName), (_, state) ->
                 (int) SOCKET.invokeExact(state, family, type, protocol));
     }
 

@@ -39,17 +39,17 @@ public final class SpareCarriers {
     }
 
     private static void addCarriersWhileBlocked(VirtualThreadSchedulerMXBean scheduler) throws InterruptedException {
-        int usual = scheduler.getParallelism();
+        int defaultParallelism = scheduler.getParallelism();
         do {
-            if (scheduler.getParallelism() == usual || areAllCarriersBlocked()) {
-                addCarriers(scheduler, Math.min(usual + CARRIERS_MAX, 8 * scheduler.getParallelism()));
+            if (scheduler.getParallelism() == defaultParallelism || areAllCarriersBlocked()) {
+                addCarriers(scheduler, Math.min(defaultParallelism + CARRIERS_MAX, 8 * scheduler.getParallelism()));
             } else {
                 Thread.sleep(START_TIMEOUT);
             }
-        } while (scheduler.getMountedVirtualThreadCount() >= usual);
-        int most = scheduler.getParallelism();
-        scheduler.setParallelism(usual);
-        LOG.log(System.Logger.Level.INFO, () -> "virtual threads no longer need spare carriers carriers=" + most);
+        } while (scheduler.getMountedVirtualThreadCount() >= defaultParallelism);
+        int peakParallelism = scheduler.getParallelism();
+        scheduler.setParallelism(defaultParallelism);
+        LOG.log(System.Logger.Level.INFO, () -> "virtual threads no longer need spare carriers carriers=" + peakParallelism);
     }
 
     /// Raises the parallelism, and makes the scheduler use it.

@@ -78,8 +78,8 @@ public final class SystemCalls {
         unshare("PID", CLONE_NEWPID);
     }
 
-    private static void unshare(String which, int flag) throws KernelException {
-        Bindings.call("unshare %s namespace".formatted(which), (_, state) -> (int) UNSHARE.invokeExact(state, flag));
+    private static void unshare(String namespaceName, int flag) throws KernelException {
+        Bindings.call("unshare %s namespace".formatted(namespaceName), (_, state) -> (int) UNSHARE.invokeExact(state, flag));
     }
 
     /// Changes the root directory of the calling thread, which must have its own mount namespace.
@@ -114,7 +114,7 @@ public final class SystemCalls {
     }
 
     /// kill(2).
-    public static void kill(int process, int signal) throws KernelException {
-        Bindings.call("kill", (_, state) -> (int) KILL.invokeExact(state, process, signal));
+    public static void kill(int pid, int signal) throws KernelException {
+        Bindings.call("kill", (_, state) -> (int) KILL.invokeExact(state, pid, signal));
     }
 }

@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 ///
 /// Source: sd_listen_fds(3).
 public final class SystemdSockets {
-    private static final int FIRST = 3;
-    private static final int SET_FLAGS = 4;
+    private static final int FIRST_DESCRIPTOR = 3;
+    private static final int F_SETFL = 4;
     private static final int READ_WRITE_NONBLOCK = 2 | 0x800;
     private static final int INODE_FIELD = 6;
-    private static final MethodHandle CONTROL =
+    private static final MethodHandle FCNTL =
             Bindings.bindVariadic("fcntl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT), 2);
 
     private SystemdSockets() {}
@@ -36,7 +36,7 @@ public final class SystemdSockets {
         String count = environment.getOrDefault("LISTEN_FDS", "");
         if (pid.equals(environment.get("LISTEN_PID")) && count.matches("[0-9]{1,4}")) {
             for (int i = 0; i < Integer.parseInt(count); i++) {
-                sockets.add(adopt(FIRST + i));
+                sockets.add(adopt(FIRST_DESCRIPTOR + i));
             }
         }
         return sockets;
@@ -45,7 +45,7 @@ public final class SystemdSockets {
     /// Reads the type of an inherited socket, and makes it non-blocking.
     static InheritedSocket adopt(int descriptor) throws IOException {
         Bindings.call("fcntl of socket " + descriptor, (_, state) ->
-                (int) CONTROL.invokeExact(state, descriptor, SET_FLAGS, READ_WRITE_NONBLOCK));
+                (int) FCNTL.invokeExact(state, descriptor, F_SETFL, READ_WRITE_NONBLOCK));
         String kind = Files.readSymbolicLink(Path.of("/proc/self/fd", Integer.toString(descriptor)))
                 .toString();
         if (!kind.startsWith("socket:")) {

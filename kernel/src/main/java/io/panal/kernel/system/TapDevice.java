@@ -14,7 +14,7 @@ import java.nio.file.Path;
 ///
 /// Source: `Documentation/networking/tuntap.rst` of Linux.
 public final class TapDevice implements Closeable {
-    private static final Path CLONE = Path.of("/dev/net/tun");
+    private static final Path TUN_DEVICE = Path.of("/dev/net/tun");
     private static final long TUNSETIFF = 0x400454caL;
     private static final short IFF_TAP_NO_PI = 0x0002 | 0x1000;
     private static final int REQUEST_BYTES = 40;
@@ -32,11 +32,11 @@ public final class TapDevice implements Closeable {
     ///
     /// @throws IOException if this host has no TUN/TAP driver; the message says what to do
     public static TapDevice openHere(String name) throws IOException {
-        if (!Files.exists(CLONE)) {
+        if (!Files.exists(TUN_DEVICE)) {
             throw new IOException(
-                    "%s is missing: load the kernel module tun, or give this container the device".formatted(CLONE));
+                    "%s is missing: load the kernel module tun, or give this container the device".formatted(TUN_DEVICE));
         }
-        int descriptor = NamedPipes.openForWriting(CLONE);
+        int descriptor = NamedPipes.openForWriting(TUN_DEVICE);
         try (var scratch = Arena.ofConfined()) {
             var request = scratch.allocate(REQUEST_BYTES);
             request.setString(0, name);

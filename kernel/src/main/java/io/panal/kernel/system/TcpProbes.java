@@ -14,20 +14,20 @@ import java.nio.ByteBuffer;
 /// a valid reset itself, because it does not know the sequence number. But a client answers a SYN-ACK whatever its
 /// numbers are (RFC 5961, section 4), and address translators forward it, unlike a data segment outside the window.
 public final class TcpProbes implements Closeable {
-    private static final int IPV4_BYTES = 20;
-    private static final int IPV6_BYTES = 40;
-    private static final int TCP_BYTES = 20;
+    private static final int IPV4_HEADER_BYTES = 20;
+    private static final int IPV6_HEADER_BYTES = 40;
+    private static final int TCP_HEADER_BYTES = 20;
     private static final byte TCP = 6;
-    private static final byte HOPS = 64;
+    private static final byte HOP_LIMIT = 64;
     private static final byte SYN_ACK = 0x12;
     /// In place of a descriptor, if the kernel has no IPv6.
-    private static final int NONE = -1;
+    private static final int NO_SOCKET = -1;
 
     private final int ipv4;
     private final int ipv6;
     private final Arena arena = Arena.ofConfined();
-    private final MemorySegment packet4 = arena.allocate(IPV4_BYTES + TCP_BYTES);
-    private final MemorySegment packet6 = arena.allocate(IPV6_BYTES + TCP_BYTES);
+    private final MemorySegment packet4 = arena.allocate(IPV4_HEADER_BYTES + TCP_HEADER_BYTES);
+    private final MemorySegment packet6 = arena.allocate(IPV6_HEADER_BYTES + TCP_HEADER_BYTES);
     private final MemorySegment target4 = Sockets.ipv4Target(arena);
     private final MemorySegment target6 = Sockets.ipv6Target(arena);
     private final MemorySegment state = Bindings.state(arena);
@@ -53,7 +53,7 @@ public final class TcpProbes implements Closeable {
             return Sockets.packetSocket(Sockets.AF_INET6);
         } catch (KernelException refused) {
             if (refused.error() == KernelException.EAFNOSUPPORT) {
-                return NONE;
+                return NO_SOCKET;
             }
             throw refused;
         }
@@ -66,54 +66,54 @@ public final class TcpProbes implements Closeable {
     public boolean send(InetSocketAddress server, InetSocketAddress client) {
         byte[] from = server.getAddress().getAddress();
         byte[] to = client.getAddress().getAddress();
-        ByteBuffer segment = ByteBuffer.allocate(TCP_BYTES)
+        ByteBuffer segment = ByteBuffer.allocate(TCP_HEADER_BYTES)
                 .putShort((short) server.getPort())
                 .putShort((short) client.getPort())
                 .putInt(0)
                 .putInt(0)
-                .put((byte) ((TCP_BYTES / 4) << 4))
+                .put((byte) ((TCP_HEADER_BYTES / 4) << 4))
                 .put(SYN_ACK);
         // The checksum's pseudo header has the same 16-bit words for IPv4 and IPv6, in another order.
-        ByteBuffer summed = ByteBuffer.allocate(2 * from.length + 4 + TCP_BYTES)
+        ByteBuffer checksumInput = ByteBuffer.allocate(2 * from.length + 4 + TCP_HEADER_BYTES)
                 .put(from)
                 .put(to)
                 .put((byte) 0)
                 .put(TCP)
-                .putShort((short) TCP_BYTES)
+                .putShort((short) TCP_HEADER_BYTES)
                 .put(segment.array());
-        segment.putShort(16, Checksums.of(summed.array()));
+        segment.putShort(16, Checksums.of(checksumInput.array()));
         if (from.length == 4) {
             // The kernel fills in the header's length and checksum.
-            ByteBuffer whole = ByteBuffer.allocate(IPV4_BYTES + TCP_BYTES)
+            ByteBuffer packet = ByteBuffer.allocate(IPV4_HEADER_BYTES + TCP_HEADER_BYTES)
                     .put((byte) 0x45)
                     .position(8)
-                    .put(HOPS)
+                    .put(HOP_LIMIT)
                     .put(TCP)
                     .position(12)
                     .put(from)
                     .put(to)
                     .put(segment.array());
-            packet4.copyFrom(MemorySegment.ofArray(whole.array()));
+            packet4.copyFrom(MemorySegment.ofArray(packet.array()));
             return Sockets.sendTo(ipv4, packet4, target4, to, state);
         }
-        ByteBuffer whole = ByteBuffer.allocate(IPV6_BYTES + TCP_BYTES)
+        ByteBuffer packet = ByteBuffer.allocate(IPV6_HEADER_BYTES + TCP_HEADER_BYTES)
                 .put((byte) 0x60)
                 .position(4)
-                .putShort((short) TCP_BYTES)
+                .putShort((short) TCP_HEADER_BYTES)
                 .put(TCP)
-                .put(HOPS)
+                .put(HOP_LIMIT)
                 .put(from)
                 .put(to)
                 .put(segment.array());
-        packet6.copyFrom(MemorySegment.ofArray(whole.array()));
-        return ipv6 != NONE && Sockets.sendTo(ipv6, packet6, target6, to, state);
+        packet6.copyFrom(MemorySegment.ofArray(packet.array()));
+        return ipv6 != NO_SOCKET && Sockets.sendTo(ipv6, packet6, target6, to, state);
     }
 
     @Override
     public void close() throws IOException {
         try (arena) {
             SystemCalls.close(ipv4);
-            if (ipv6 != NONE) {
+            if (ipv6 != NO_SOCKET) {
                 SystemCalls.close(ipv6);
             }
         }

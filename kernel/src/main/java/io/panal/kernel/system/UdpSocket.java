@@ -20,13 +20,13 @@ import java.nio.ByteOrder;
 /// Source: udp(7), sendmmsg(2), recvmmsg(2).
 public final class UdpSocket implements Closeable {
     /// The largest datagram that this class sends and receives, in bytes.
-    public static final int LARGEST = 9216;
+    public static final int DATAGRAM_BYTES_MAX = 9216;
 
-    private static final int AT_ONCE = 64;
+    private static final int BATCH_SIZE = 64;
     private static final int HEADER_BYTES = 64;
     private static final int LENGTH_OFFSET = 56;
-    private static final int NAME_BYTES = 16;
-    private static final int VECTOR_BYTES = 16;
+    private static final int SOCKET_ADDRESS_BYTES = 16;
+    private static final int IOVEC_BYTES = 16;
     private static final short AF_INET = 2;
     private static final int SOL_SOCKET = 1;
     private static final int SO_SNDBUFFORCE = 32;
@@ -41,32 +41,32 @@ public final class UdpSocket implements Closeable {
     private final int descriptor;
     private final Arena arena = Arena.ofShared();
     private final MemorySegment state = Bindings.state(arena);
-    private final Batch departing = new Batch(arena);
-    private final Batch arriving = new Batch(arena);
-    private int waiting;
+    private final Batch sendBatch = new Batch(arena);
+    private final Batch receiveBatch = new Batch(arena);
+    private int queuedDatagrams;
 
-    /// Memory for [#AT_ONCE] messages; the headers point to the addresses, vectors and contents.
+    /// Memory for [#BATCH_SIZE] messages; the headers point to the addresses, vectors and contents.
     private record Batch(MemorySegment headers, MemorySegment names, MemorySegment vectors, MemorySegment contents) {
         Batch(Arena arena) {
             this(
-                    arena.allocate((long) AT_ONCE * HEADER_BYTES, 8),
-                    arena.allocate((long) AT_ONCE * NAME_BYTES, 8),
-                    arena.allocate((long) AT_ONCE * VECTOR_BYTES, 8),
-                    arena.allocate((long) AT_ONCE * LARGEST, 8));
-            for (int i = 0; i < AT_ONCE; i++) {
+                    arena.allocate((long) BATCH_SIZE * HEADER_BYTES, 8),
+                    arena.allocate((long) BATCH_SIZE * SOCKET_ADDRESS_BYTES, 8),
+                    arena.allocate((long) BATCH_SIZE * IOVEC_BYTES, 8),
+                    arena.allocate((long) BATCH_SIZE * DATAGRAM_BYTES_MAX, 8));
+            for (int i = 0; i < BATCH_SIZE; i++) {
                 long header = (long) i * HEADER_BYTES;
-                headers.set(ADDRESS, header, names.asSlice((long) i * NAME_BYTES));
-                headers.set(ADDRESS, header + 16, vectors.asSlice((long) i * VECTOR_BYTES));
+                headers.set(ADDRESS, header, names.asSlice((long) i * SOCKET_ADDRESS_BYTES));
+                headers.set(ADDRESS, header + 16, vectors.asSlice((long) i * IOVEC_BYTES));
                 headers.set(JAVA_LONG, header + 24, 1);
-                vectors.set(ADDRESS, (long) i * VECTOR_BYTES, contents.asSlice((long) i * LARGEST));
-                prepare(i, LARGEST);
+                vectors.set(ADDRESS, (long) i * IOVEC_BYTES, contents.asSlice((long) i * DATAGRAM_BYTES_MAX));
+                prepare(i, DATAGRAM_BYTES_MAX);
             }
         }
 
         /// Sets the lengths of a message, which the kernel overwrites at each call.
         void prepare(int index, int length) {
-            headers.set(JAVA_INT, (long) index * HEADER_BYTES + 8, NAME_BYTES);
-            vectors.set(JAVA_LONG, (long) index * VECTOR_BYTES + 8, length);
+            headers.set(JAVA_INT, (long) index * HEADER_BYTES + 8, SOCKET_ADDRESS_BYTES);
+            vectors.set(JAVA_LONG, (long) index * IOVEC_BYTES + 8, length);
         }
     }
 
@@ -84,7 +84,7 @@ public final class UdpSocket implements Closeable {
     private static UdpSocket openHere(Inet4Address address, int port) throws KernelException {
         int descriptor = Sockets.udpSocket();
         try (Arena scratch = Arena.ofConfined()) {
-            MemorySegment name = scratch.allocate(NAME_BYTES, 8);
+            MemorySegment name = scratch.allocate(SOCKET_ADDRESS_BYTES, 8);
             writeSocketAddress(name, 0, address.getAddress(), port);
             Sockets.bind("UDP port " + port, descriptor, name);
             Sockets.setOption(descriptor, SOL_SOCKET, SO_SNDBUFFORCE, BUFFER_BYTES);
@@ -110,13 +110,13 @@ public final class UdpSocket implements Closeable {
     /// Queues a datagram for the next [#flush]. A full queue is sent at once.
     ///
     /// @param content its first `length` bytes are sent
-    /// @param length the number of bytes, at most [#LARGEST]
+    /// @param length the number of bytes, at most [#DATAGRAM_BYTES_MAX]
     public void send(byte[] content, int length, byte[] address, int port) {
-        writeSocketAddress(departing.names(), (long) waiting * NAME_BYTES, address, port);
-        MemorySegment.copy(content, 0, departing.contents(), JAVA_BYTE, (long) waiting * LARGEST, length);
-        departing.prepare(waiting, length);
-        waiting++;
-        if (waiting == AT_ONCE) {
+        writeSocketAddress(sendBatch.names(), (long) queuedDatagrams * SOCKET_ADDRESS_BYTES, address, port);
+        MemorySegment.copy(content, 0, sendBatch.contents(), JAVA_BYTE, (long) queuedDatagrams * DATAGRAM_BYTES_MAX, length);
+        sendBatch.prepare(queuedDatagrams, length);
+        queuedDatagrams++;
+        if (queuedDatagrams == BATCH_SIZE) {
             flush();
         }
     }
@@ -124,28 +124,28 @@ public final class UdpSocket implements Closeable {
     /// Sends the queued datagrams. Those that the kernel refuses, for example without a route, are lost.
     public void flush() {
         int from = 0;
-        while (from < waiting) {
-            MemorySegment headers = departing.headers().asSlice((long) from * HEADER_BYTES);
+        while (from < queuedDatagrams) {
+            MemorySegment headers = sendBatch.headers().asSlice((long) from * HEADER_BYTES);
             try {
-                int sent = (int) SEND_MANY.invokeExact(state, descriptor, headers, waiting - from, 0);
+                int sent = (int) SEND_MANY.invokeExact(state, descriptor, headers, queuedDatagrams - from, 0);
                 from += Math.max(1, sent);
             } catch (Throwable thrown) {
                 throw Bindings.impossible(thrown);
             }
         }
-        waiting = 0;
+        queuedDatagrams = 0;
     }
 
-    /// Receives the available datagrams, at most [#AT_ONCE], without blocking.
+    /// Receives the available datagrams, at most [#BATCH_SIZE], without blocking.
     ///
     /// @return their number; [#copyReceived] reads them by index
     public int receive() {
-        for (int i = 0; i < AT_ONCE; i++) {
-            arriving.prepare(i, LARGEST);
+        for (int i = 0; i < BATCH_SIZE; i++) {
+            receiveBatch.prepare(i, DATAGRAM_BYTES_MAX);
         }
         try {
             int count = (int) RECEIVE_MANY.invokeExact(
-                    state, descriptor, arriving.headers(), AT_ONCE, Sockets.MSG_DONTWAIT, MemorySegment.NULL);
+                    state, descriptor, receiveBatch.headers(), BATCH_SIZE, Sockets.MSG_DONTWAIT, MemorySegment.NULL);
             return Math.max(0, count);
         } catch (Throwable thrown) {
             throw Bindings.impossible(thrown);
@@ -154,13 +154,13 @@ public final class UdpSocket implements Closeable {
 
     /// Copies a datagram of the last [#receive].
     ///
-    /// @param into has at least [#LARGEST] bytes
+    /// @param into has at least [#DATAGRAM_BYTES_MAX] bytes
     /// @param sender receives the sender's IPv4 address, 4 bytes
     /// @return the datagram's length
     public int copyReceived(int index, byte[] into, byte[] sender) {
-        int length = arriving.headers().get(JAVA_INT, (long) index * HEADER_BYTES + LENGTH_OFFSET);
-        MemorySegment.copy(arriving.contents(), JAVA_BYTE, (long) index * LARGEST, into, 0, length);
-        MemorySegment.copy(arriving.names(), JAVA_BYTE, (long) index * NAME_BYTES + 4, sender, 0, sender.length);
+        int length = receiveBatch.headers().get(JAVA_INT, (long) index * HEADER_BYTES + LENGTH_OFFSET);
+        MemorySegment.copy(receiveBatch.contents(), JAVA_BYTE, (long) index * DATAGRAM_BYTES_MAX, into, 0, length);
+        MemorySegment.copy(receiveBatch.names(), JAVA_BYTE, (long) index * SOCKET_ADDRESS_BYTES + 4, sender, 0, sender.length);
         return length;
     }
 

@@ -17,8 +17,8 @@ public final class UnixDatagrams implements Closeable {
     }
 
     /// Sends a datagram to the socket at a path. Blocks while the receiver's queue is full.
-    public void send(Path program, byte[] message) throws IOException {
-        Sockets.sendToUnix(descriptor, program, message);
+    public void send(Path socketPath, byte[] message) throws IOException {
+        Sockets.sendToUnix(descriptor, socketPath, message);
     }
 
     @Override

@@ -13,7 +13,7 @@ public final class WriteProbe {
             0x400001 | (System.getProperty("os.arch").matches("aarch64|ppc.*") ? 0x4000 : 0x10000);
 
     /// EIO, EROFS and EUCLEAN. A full disk, a missing directory and a lack of descriptors are no such failures.
-    private static final Map<Integer, String> FAILURES =
+    private static final Map<Integer, String> FAILURES_BY_ERRNO =
             Map.of(5, "input/output error", 30, "read-only file system", 117, "structure needs cleaning");
 
     private WriteProbe() {}
@@ -26,7 +26,7 @@ public final class WriteProbe {
             SystemCalls.close(FileHandle.openTrusted(directory, UNNAMED_FILE));
             return Optional.empty();
         } catch (KernelException refused) {
-            return Optional.ofNullable(FAILURES.get(refused.error()));
+            return Optional.ofNullable(FAILURES_BY_ERRNO.get(refused.error()));
         }
     }
 }

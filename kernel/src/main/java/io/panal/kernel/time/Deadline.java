@@ -7,10 +7,10 @@ public final class Deadline {
     /// Longer than any process lives; much longer durations would overflow.
     private static final Duration LONGEST_WAIT = Duration.ofDays(10_000);
 
-    private final long nanos;
+    private final long expiryNanos;
 
-    private Deadline(long nanos) {
-        this.nanos = nanos;
+    private Deadline(long expiryNanos) {
+        this.expiryNanos = expiryNanos;
     }
 
     /// @param wait the time from now; 0 or a negative duration is over at once
@@ -20,11 +20,11 @@ public final class Deadline {
 
     /// @return the remaining time; zero or negative if it is over
     public Duration remaining() {
-        return Duration.ofNanos(nanos - System.nanoTime());
+        return Duration.ofNanos(expiryNanos - System.nanoTime());
     }
 
     public boolean isOver() {
-        return nanos - System.nanoTime() <= 0;
+        return expiryNanos - System.nanoTime() <= 0;
     }
 
     @Override

@@ -11,12 +11,12 @@ public final class Histogram {
     /// Prometheus' default buckets, which dockerd's histograms also use.
     private static final double[] BOUNDS_SECONDS = {0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10};
 
-    private static final double NANOS = 1e9;
+    private static final double NANOS_PER_SECOND = 1e9;
 
     /// A counter for each bound, and one for longer durations.
     private final List<LongAdder> counts = new ArrayList<>();
 
-    private final LongAdder nanos = new LongAdder();
+    private final LongAdder totalNanos = new LongAdder();
     private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
 
     public Histogram() {
@@ -28,11 +28,11 @@ public final class Histogram {
     /// Adds a duration.
     public void observe(Duration time) {
         int at = 0;
-        while (at < BOUNDS_SECONDS.length && time.toNanos() > BOUNDS_SECONDS[at] * NANOS) {
+        while (at < BOUNDS_SECONDS.length && time.toNanos() > BOUNDS_SECONDS[at] * NANOS_PER_SECOND) {
             at++;
         }
         counts.get(at).increment();
-        nanos.add(time.toNanos());
+        totalNanos.add(time.toNanos());
         longestNanos.accumulate(time.toNanos());
     }
 
@@ -42,20 +42,20 @@ public final class Histogram {
 
     public List<Bucket> buckets() {
         List<Bucket> buckets = new ArrayList<>();
-        long sum = 0;
+        long cumulativeCount = 0;
         for (int i = 0; i < counts.size(); i++) {
-            sum += counts.get(i).sum();
-            buckets.add(new Bucket(i < BOUNDS_SECONDS.length ? BOUNDS_SECONDS[i] : Double.POSITIVE_INFINITY, sum));
+            cumulativeCount += counts.get(i).sum();
+            buckets.add(new Bucket(i < BOUNDS_SECONDS.length ? BOUNDS_SECONDS[i] : Double.POSITIVE_INFINITY, cumulativeCount));
         }
         return buckets;
     }
 
     /// Returns the longest duration so far; 0 if there is none.
     public double longestSeconds() {
-        return longestNanos.get() / NANOS;
+        return longestNanos.get() / NANOS_PER_SECOND;
     }
 
     public double totalSeconds() {
-        return nanos.sum() / NANOS;
+        return totalNanos.sum() / NANOS_PER_SECOND;
     }
 }

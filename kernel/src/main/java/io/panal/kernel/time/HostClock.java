@@ -11,13 +11,13 @@ import java.util.function.LongSupplier;
 /// concurrent use.
 public final class HostClock {
     /// Smaller differences may be delays of this thread between the readings of the two clocks.
-    private static final Duration LEAST_JUMP = Duration.ofMillis(500);
+    private static final Duration JUMP_THRESHOLD = Duration.ofMillis(500);
 
-    private final InstantSource wall;
-    private final LongSupplier nanos;
-    private Instant last;
+    private final InstantSource wallClock;
+    private final LongSupplier monotonicNanos;
+    private Instant lastWallTime;
     private long lastNanos;
-    private Duration unreported = Duration.ZERO;
+    private Duration unreportedDrift = Duration.ZERO;
     /// A reading of the clock.
     ///
     /// @param now the clock's time
@@ -38,28 +38,28 @@ public final class HostClock {
         return new HostClock(() -> Instant.EPOCH.plusNanos(System.nanoTime() - begin), System::nanoTime);
     }
 
-    /// @param nanos a monotonic clock with any beginning
-    HostClock(InstantSource wall, LongSupplier nanos) {
-        this.wall = wall;
-        this.nanos = nanos;
-        lastNanos = nanos.getAsLong();
-        last = wall.instant();
+    /// @param monotonicNanos a monotonic clock with any beginning
+    HostClock(InstantSource wallClock, LongSupplier monotonicNanos) {
+        this.wallClock = wallClock;
+        this.monotonicNanos = monotonicNanos;
+        lastNanos = monotonicNanos.getAsLong();
+        lastWallTime = wallClock.instant();
     }
 
     public Reading read() {
-        long nanosNow = nanos.getAsLong();
-        Instant now = wall.instant();
-        unreported = unreported.plus(Duration.between(last, now)).minusNanos(nanosNow - lastNanos);
-        last = now;
+        long nanosNow = monotonicNanos.getAsLong();
+        Instant now = wallClock.instant();
+        unreportedDrift = unreportedDrift.plus(Duration.between(lastWallTime, now)).minusNanos(nanosNow - lastNanos);
+        lastWallTime = now;
         lastNanos = nanosNow;
-        Duration jump = unreported.abs().compareTo(LEAST_JUMP) < 0 ? Duration.ZERO : unreported;
-        unreported = unreported.minus(jump);
+        Duration jump = unreportedDrift.abs().compareTo(JUMP_THRESHOLD) < 0 ? Duration.ZERO : unreportedDrift;
+        unreportedDrift = unreportedDrift.minus(jump);
         return new Reading(now, jump);
     }
 
     /// The remaining time until an instant that was computed from the last reading, even if the clock was set
     /// since.
     public Duration until(Instant time) {
-        return Duration.between(last, time).minusNanos(nanos.getAsLong() - lastNanos);
+        return Duration.between(lastWallTime, time).minusNanos(monotonicNanos.getAsLong() - lastNanos);
     }
 }

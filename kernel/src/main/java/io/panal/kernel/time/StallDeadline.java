@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 public final class StallDeadline {
     private final Duration timeout;
     private final LongSupplier progress;
-    private long highest;
+    private long highestProgress;
     private Deadline deadline;
 
     /// @param progress a measure of the work done; only a value above all earlier ones counts, so work that begins
@@ -15,16 +15,16 @@ public final class StallDeadline {
     public StallDeadline(Duration timeout, LongSupplier progress) {
         this.timeout = timeout;
         this.progress = progress;
-        highest = progress.getAsLong();
+        highestProgress = progress.getAsLong();
         deadline = Deadline.after(timeout);
     }
 
     public boolean isOver() {
         long now = progress.getAsLong();
-        if (now <= highest) {
+        if (now <= highestProgress) {
             return deadline.isOver();
         }
-        highest = now;
+        highestProgress = now;
         deadline = Deadline.after(timeout);
         return false;
     }

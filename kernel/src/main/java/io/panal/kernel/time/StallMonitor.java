@@ -20,8 +20,8 @@ public final class StallMonitor {
     /// Work that has ended late still counts for so long, because the next piece may be as slow.
     private static final Duration RETENTION = Duration.ofSeconds(15);
 
-    private static final Set<TrackedOperation> UNDER_WAY = ConcurrentHashMap.newKeySet();
-    private static final Map<String, Stall> LATE = new ConcurrentHashMap<>();
+    private static final Set<TrackedOperation> RUNNING_OPERATIONS = ConcurrentHashMap.newKeySet();
+    private static final Map<String, Stall> STALLS_BY_WORKER = new ConcurrentHashMap<>();
 
     private StallMonitor() {}
 
@@ -35,59 +35,59 @@ public final class StallMonitor {
     /// Close the result when the work has ended.
     ///
     /// @param waited how long it has stood in a queue, which counts towards the limit
-    public static TrackedOperation begin(String worker, String what, Duration limit, Duration waited) {
-        return new TrackedOperation(worker, what, limit, waited, Thread.currentThread()).register();
+    public static TrackedOperation begin(String worker, String operation, Duration limit, Duration waited) {
+        return new TrackedOperation(worker, operation, limit, waited, Thread.currentThread()).register();
     }
 
     /// Begins work that waits for another thread, which gives it its name.
-    public static TrackedOperation beginFor(Thread worker, String what, Duration limit) {
-        return new TrackedOperation(worker.getName(), what, limit, Duration.ZERO, worker).register();
+    public static TrackedOperation beginFor(Thread worker, String operation, Duration limit) {
+        return new TrackedOperation(worker.getName(), operation, limit, Duration.ZERO, worker).register();
     }
 
-    public static TrackedOperation begin(String worker, String what, Duration limit) {
-        return begin(worker, what, limit, Duration.ZERO);
+    public static TrackedOperation begin(String worker, String operation, Duration limit) {
+        return begin(worker, operation, limit, Duration.ZERO);
     }
 
     /// One for each worker that is late now, or was a moment ago, in the order of their names.
     public static List<Stall> findStalls() {
-        if (UNDER_WAY.isEmpty() && LATE.isEmpty()) {
+        if (RUNNING_OPERATIONS.isEmpty() && STALLS_BY_WORKER.isEmpty()) {
             return List.of();
         }
-        UNDER_WAY.forEach(TrackedOperation::recordIfStalled);
-        LATE.values().removeIf(late -> late.expiry().isOver());
-        return List.copyOf(new TreeMap<>(LATE).values());
+        RUNNING_OPERATIONS.forEach(TrackedOperation::recordIfStalled);
+        STALLS_BY_WORKER.values().removeIf(late -> late.expiry().isOver());
+        return List.copyOf(new TreeMap<>(STALLS_BY_WORKER).values());
     }
 
     /// One piece of work.
     public static final class TrackedOperation implements AutoCloseable {
         private final String worker;
-        private final String what;
+        private final String operation;
         private final Duration limit;
-        private final Duration waited;
+        private final Duration queueTime;
         private final Stopwatch running = Stopwatch.start();
         private final Thread thread;
 
-        private TrackedOperation(String worker, String what, Duration limit, Duration waited, Thread thread) {
+        private TrackedOperation(String worker, String operation, Duration limit, Duration queueTime, Thread thread) {
             this.thread = thread;
             this.worker = worker;
-            this.what = what;
+            this.operation = operation;
             this.limit = limit;
-            this.waited = waited;
+            this.queueTime = queueTime;
         }
 
         private TrackedOperation register() {
-            UNDER_WAY.add(this);
+            RUNNING_OPERATIONS.add(this);
             return this;
         }
 
         private void recordIfStalled() {
             Duration took = running.elapsed();
-            if (took.plus(waited).compareTo(limit) < 0) {
+            if (took.plus(queueTime).compareTo(limit) < 0) {
                 return;
             }
             var next = new Stall(
-                    worker, what, limit, Instant.now().minus(took).minus(waited), took, Deadline.after(RETENTION));
-            Stall kept = LATE.merge(
+                    worker, operation, limit, Instant.now().minus(took).minus(queueTime), took, Deadline.after(RETENTION));
+            Stall kept = STALLS_BY_WORKER.merge(
                     worker,
                     next,
                     (first, _) -> new Stall(
@@ -105,13 +105,13 @@ public final class StallMonitor {
                 LOG.log(
                         WARNING,
                         () -> "work is late worker=%s work=\"%s\" queued=%s took=%s at=%s"
-                                .formatted(worker, what, waited, took, place));
+                                .formatted(worker, operation, queueTime, took, place));
             }
         }
 
         @Override
         public void close() {
-            if (UNDER_WAY.remove(this)) {
+            if (RUNNING_OPERATIONS.remove(this)) {
                 recordIfStalled();
             }
         }

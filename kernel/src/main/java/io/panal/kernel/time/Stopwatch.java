@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /// Measures elapsed time by the monotonic clock.
 public final class Stopwatch {
-    private final long begin = System.nanoTime();
+    private final long startNanos = System.nanoTime();
 
     private Stopwatch() {}
 
@@ -13,7 +13,7 @@ public final class Stopwatch {
     }
 
     public Duration elapsed() {
-        return Duration.ofNanos(System.nanoTime() - begin);
+        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
     public boolean hasReached(Duration duration) {

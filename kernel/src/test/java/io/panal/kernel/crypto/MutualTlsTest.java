@@ -29,9 +29,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Tests mutual TLS over a loopback connection.
 @Timeout(120)
 class MutualTlsTest {
-    private final CertifiedKey authority = Certificates.createCa("swarm");
-    private final CertifiedKey serverKey = Certificates.server(List.of("node"), authority, Certificates.NEVER);
-    private final CertifiedKey clientKey = Certificates.client("client", Certificates.NEVER);
+    private final CertifiedKey ca = Certificates.createCa("swarm");
+    private final CertifiedKey serverKey = Certificates.server(List.of("node"), ca, Certificates.NO_EXPIRY);
+    private final CertifiedKey clientKey = Certificates.client("client", Certificates.NO_EXPIRY);
     private final Socket clientEnd;
     private final Socket serverEnd;
 
@@ -51,7 +51,7 @@ class MutualTlsTest {
     @Test
     void bytesCrossBothWaysAtOnce() throws Exception {
         var withRoot = new CertifiedKey(
-                List.of(serverKey.chain().getFirst(), authority.chain().getFirst()), serverKey.key());
+                List.of(serverKey.chain().getFirst(), ca.chain().getFirst()), serverKey.key());
         Future<Connection> accepted = accept(withRoot);
         Connection client = connect(clientKey).get();
         Connection server = accepted.get();
@@ -76,8 +76,8 @@ client.socket().shutdownOutput();
     @ParameterizedTest
     @CsvSource({"a stranger's certificate", "a stranger's key"})
     void aServerRejectsAnUntrustedCertificateOrAWrongKey(String fault) throws IOException {
-        CertifiedKey stranger = Certificates.client("client", Certificates.NEVER);
-        var _ = connect(fault.endsWith("key") ? new CertifiedKey(clientKey.chain(), stranger.key()) : stranger);
+        CertifiedKey untrustedKey = Certificates.client("client", Certificates.NO_EXPIRY);
+        var _ = connect(fault.endsWith("key") ? new CertifiedKey(clientKey.chain(), untrustedKey.key()) : untrustedKey);
 
         assertThatThrownBy(accept(serverKey)::get).hasCauseInstanceOf(SSLException.class);
         assertThat(serverEnd.isClosed()).isTrue();
@@ -100,14 +100,14 @@ client.socket().shutdownOutput();
     @ParameterizedTest
     @CsvSource({"another authority", "an expired certificate", "a stranger's key"})
     void aClientRejectsAnInvalidServerCertificateOrKey(String fault) throws IOException {
-        CertifiedKey shown = switch (fault) {
+        CertifiedKey serverIdentity = switch (fault) {
             case "another authority" ->
-                Certificates.server(List.of("node"), Certificates.createCa("swarm"), Certificates.NEVER);
+                Certificates.server(List.of("node"), Certificates.createCa("swarm"), Certificates.NO_EXPIRY);
             case "an expired certificate" ->
-                Certificates.server(List.of("node"), authority, Instant.parse("2025-02-01T00:00:00Z"));
+                Certificates.server(List.of("node"), ca, Instant.parse("2025-02-01T00:00:00Z"));
             default -> new CertifiedKey(serverKey.chain(), clientKey.key());
         };
-        var _ = accept(shown);
+        var _ = accept(serverIdentity);
 
         assertThatThrownBy(connect(clientKey)::get).hasCauseInstanceOf(SSLException.class);
         assertThat(clientEnd.isClosed()).isTrue();
@@ -151,7 +151,7 @@ client.socket().shutdownOutput();
     }
 
     private Future<Connection> connect(CertifiedKey identity) {
-        var tls = new MutualTls(Side.CLIENT, identity, TlsContexts.trusting(authority.chain()));
+        var tls = new MutualTls(Side.CLIENT, identity, TlsContexts.trusting(ca.chain()));
         return start(() -> tls.open(clientEnd));
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OpenSslTest {
     private static final String AES = "AES/GCM/NoPadding";
-    private static final Random CHANCE = new Random(1);
+    private static final Random RANDOM = new Random(1);
 
     @BeforeAll
     static void installProvider() {
@@ -38,7 +38,7 @@ class OpenSslTest {
 
     private static byte[] randomBytes(int count) {
         byte[] bytes = new byte[count];
-        CHANCE.nextBytes(bytes);
+        RANDOM.nextBytes(bytes);
         return bytes;
     }
 

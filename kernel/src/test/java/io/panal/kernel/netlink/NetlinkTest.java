@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 class NetlinkTest {
     private static final int LOOPBACK = 1;
     /// Their list needs several datagrams, so that it can change between two of them.
-    private static final int ADDRESSES = 3000;
+    private static final int ADDRESS_COUNT = 3000;
 
     private static InetAddress address(int number) {
         return Routes.address(new byte[] {10, 0, (byte) (number >> 8), (byte) number});
@@ -32,7 +32,7 @@ class NetlinkTest {
     @Timeout(60)
     void retriesADumpThatTheKernelInterrupted() throws Exception {
         List<InetAddress> addresses =
-                IntStream.range(0, ADDRESSES).mapToObj(NetlinkTest::address).toList();
+                IntStream.range(0, ADDRESS_COUNT).mapToObj(NetlinkTest::address).toList();
         InetAddress changing = InetAddress.ofLiteral("10.1.0.1");
         List<Netlink> sockets = NetworkNamespace.inTemporary(() -> List.of(Netlink.routeHere(), Netlink.routeHere()));
         try (Netlink reader = sockets.getFirst();

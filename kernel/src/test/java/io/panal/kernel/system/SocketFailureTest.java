@@ -10,17 +10,17 @@ import java.net.Socket;
 import org.junit.jupiter.api.Test;
 
 class SocketFailureTest {
-    private static final InetAddress HERE = InetAddress.getLoopbackAddress();
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     @Test
     void theJdksExceptionsAreClassifiedByCause() throws IOException {
         int port;
-        try (var taken = new ServerSocket(0, 1, HERE)) {
+        try (var taken = new ServerSocket(0, 1, LOOPBACK)) {
             port = taken.getLocalPort();
-            assertThat(SocketFailure.of(catchThrowable(() -> new ServerSocket(port, 1, HERE).close())))
+            assertThat(SocketFailure.of(catchThrowable(() -> new ServerSocket(port, 1, LOOPBACK).close())))
                     .isEqualTo(SocketFailure.ADDRESS_IN_USE);
         }
-        assertThat(SocketFailure.of(new IOException("wrapped", catchThrowable(() -> new Socket(HERE, port).close()))))
+        assertThat(SocketFailure.of(new IOException("wrapped", catchThrowable(() -> new Socket(LOOPBACK, port).close()))))
                 .isEqualTo(SocketFailure.REFUSED);
         assertThat(SocketFailure.of(
                         catchThrowable(() -> new ServerSocket(0, 1, InetAddress.ofLiteral("203.0.113.77")).close())))

@@ -23,17 +23,17 @@ import java.util.stream.Stream;
 /// The machine as an OCI bundle. runc creates the namespaces, mounts and control groups in its configuration.
 final class Bundle {
     /// Where the machine's first process has its script.
-    private static final String INIT = "/run/panal-init";
+    private static final String INIT_SCRIPT_PATH = "/run/panal-init";
     private static final String SEARCH_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     /// The directory of the engine's certificates in the machine; docker-machine uses `/etc/docker` too.
     private static final String CERTIFICATES = "/run/panal-tls";
-    private static final long PERIOD_MICROSECONDS = 100_000;
-    private static final long FEWEST_MICROSECONDS = 1_000;
+    private static final long CPU_PERIOD_MICROSECONDS = 100_000;
+    private static final long CPU_QUOTA_MICROSECONDS_MIN = 1_000;
     /// No namespace confines these: they set the host's clock, and change or replace its kernel.
-    private static final List<String> WITHHELD =
+    private static final List<String> DROPPED_CAPABILITIES =
             List.of("CAP_SYS_TIME", "CAP_SYS_MODULE", "CAP_SYS_RAWIO", "CAP_SYS_BOOT");
     /// Settings of the host's kernel and hardware beside those in `/proc/sys`.
-    private static final List<String> HOST_SETTINGS = List.of(
+    private static final List<String> READ_ONLY_HOST_PATHS = List.of(
             "/proc/sysrq-trigger",
             "/proc/acpi",
             "/proc/bus",
@@ -70,7 +70,7 @@ final class Bundle {
 
     private Map<String, Object> configuration() throws IOException {
         var capabilities = OwnCapabilities.ofProcess().stream()
-                .filter(name -> !WITHHELD.contains(name))
+                .filter(name -> !DROPPED_CAPABILITIES.contains(name))
                 .toList();
         return object(
                 "ociVersion", "1.0.2",
@@ -107,11 +107,11 @@ final class Bundle {
         var ofHost = Directories.list(Path.of("/proc/sys")).stream()
                 .filter(group -> !group.endsWith("net"))
                 .map(Path::toString);
-        return Stream.concat(ofHost, HOST_SETTINGS.stream()).toList();
+        return Stream.concat(ofHost, READ_ONLY_HOST_PATHS.stream()).toList();
     }
 
     private List<String> command() {
-        var command = new ArrayList<>(List.of("/bin/sh", INIT));
+        var command = new ArrayList<>(List.of("/bin/sh", INIT_SCRIPT_PATH));
         command.addAll(site.daemon());
         command.addAll(List.of(
                 "--host",
@@ -161,7 +161,7 @@ final class Bundle {
         mounts.add(mount("/tmp", "tmpfs", "tmpfs", List.of("nosuid", "nodev", "mode=1777")));
         mounts.add(bind(folder.data(), "/var/lib/panal", "rw"));
         mounts.add(bind(folder.log(), "/var/log/panal.log", "rw"));
-        mounts.add(bind(folder.bundle().resolve("init"), INIT, "ro"));
+        mounts.add(bind(folder.bundle().resolve("init"), INIT_SCRIPT_PATH, "ro"));
         for (var file : EtcFiles.NAMES) {
             mounts.add(bind(folder.injectedFiles().resolve(file), "/etc/" + file, "rw"));
         }
@@ -188,14 +188,14 @@ final class Bundle {
             resources.put("memory", object("limit", limits.memoryBytes()));
         }
         if (limits.nanoCpus() > 0) {
-            var quota = Math.max(limits.nanoCpus() / (1_000_000_000 / PERIOD_MICROSECONDS), FEWEST_MICROSECONDS);
-            resources.put("cpu", object("quota", quota, "period", PERIOD_MICROSECONDS));
+            var quota = Math.max(limits.nanoCpus() / (1_000_000_000 / CPU_PERIOD_MICROSECONDS), CPU_QUOTA_MICROSECONDS_MIN);
+            resources.put("cpu", object("quota", quota, "period", CPU_PERIOD_MICROSECONDS));
         }
         if (CgroupPaths.hasController("pids")) {
             // A machine cannot see all limits of its host, and keeps processes back only from one that it sees.
-            long asked = site.limits().machineProcesses();
+            long configuredLimit = site.limits().machineProcesses();
             long processLimit =
-                    asked > 0 ? asked : new CgroupShares().processesOfHost().limit() * 3 / 4;
+                    configuredLimit > 0 ? configuredLimit : new CgroupShares().processesOfHost().limit() * 3 / 4;
             resources.put("pids", object("limit", processLimit));
         }
         return resources;

@@ -21,13 +21,13 @@ import java.util.TreeSet;
 
 /// Control groups by their path relative to the root, in each hierarchy of version 1 and in version 2.
 public final class CgroupPaths {
-    private static final Path MOUNT = Path.of("/sys/fs/cgroup");
+    private static final Path CGROUP_ROOT = Path.of("/sys/fs/cgroup");
 
     private CgroupPaths() {}
 
     /// @throws MachineFailure if the host has no control groups, or not those needed for these limits
     static void requireControllers(MachineLimits limits) throws IOException {
-        if (!Files.exists(MOUNT.resolve("cgroup.controllers")) && !Files.isDirectory(MOUNT.resolve("freezer"))) {
+        if (!Files.exists(CGROUP_ROOT.resolve("cgroup.controllers")) && !Files.isDirectory(CGROUP_ROOT.resolve("freezer"))) {
             throw new MachineFailure("machines need cgroups, but there are none at /sys/fs/cgroup.  "
                     + "Mount them (Debian: apt-get install cgroupfs-mount) or run on a host with cgroup version 2");
         }
@@ -46,21 +46,21 @@ public final class CgroupPaths {
     }
 
     public static boolean hasController(String name) throws IOException {
-        var unified = MOUNT.resolve("cgroup.controllers");
+        var unified = CGROUP_ROOT.resolve("cgroup.controllers");
         return Files.exists(unified)
                 ? List.of(Files.readString(unified).strip().split(" ", -1)).contains(name)
-                : Files.isDirectory(MOUNT.resolve(name));
+                : Files.isDirectory(CGROUP_ROOT.resolve(name));
     }
 
     /// Whether a living process belongs to this group or a group in it.
-    static boolean containsProcess(String group, long pid) throws IOException {
+    static boolean containsProcess(String cgroup, long pid) throws IOException {
         try {
             if (Files.readString(Path.of("/proc", Long.toString(pid), "stat")).matches("(?s)\\d+ \\(.*\\) [ZX] .*")) {
                 return false;
             }
             for (var line : Files.readAllLines(Path.of("/proc", Long.toString(pid), "cgroup"))) {
                 var path = line.substring(line.indexOf(':', line.indexOf(':') + 1) + 1);
-                if (path.equals(group) || path.startsWith(group + "/")) {
+                if (path.equals(cgroup) || path.startsWith(cgroup + "/")) {
                     return true;
                 }
             }
@@ -77,10 +77,10 @@ public final class CgroupPaths {
     }
 
     /// The processes of this group and all groups in it, in any hierarchy.
-    static Set<Long> members(String group) throws IOException {
+    static Set<Long> members(String cgroup) throws IOException {
         var members = new TreeSet<Long>();
         for (var hierarchy : hierarchies()) {
-            for (var directory : listDirectoriesBottomUp(hierarchy.resolve(group.substring(1)))) {
+            for (var directory : listDirectoriesBottomUp(hierarchy.resolve(cgroup.substring(1)))) {
                 members.addAll(processes(directory));
             }
         }
@@ -88,8 +88,8 @@ public final class CgroupPaths {
     }
 
     /// Thaws the paused containers in a group: with version 1, a frozen process does not end even on SIGKILL.
-    static void thaw(String group) throws IOException {
-        for (var directory : listDirectoriesBottomUp(MOUNT.resolve("freezer").resolve(group.substring(1)))) {
+    static void thaw(String cgroup) throws IOException {
+        for (var directory : listDirectoriesBottomUp(CGROUP_ROOT.resolve("freezer").resolve(cgroup.substring(1)))) {
             try {
                 Files.writeString(directory.resolve("freezer.state"), "THAWED", StandardOpenOption.WRITE);
             } catch (IOException failed) {
@@ -113,43 +113,43 @@ public final class CgroupPaths {
     /// What the processes of this group, and of all groups in it, have used and hold.
     ///
     /// The kernel's cache of files does not count as held memory.
-    static MachineUsage usage(String group) throws IOException {
-        CgroupMeter.Reading reading = new CgroupMeter().measure(group);
+    static MachineUsage usage(String cgroup) throws IOException {
+        CgroupMeter.Reading reading = new CgroupMeter().measure(cgroup);
         return new MachineUsage(reading.cpuNanos(), reading.memoryBytes());
     }
 
     private static boolean isCgroupV2() {
-        return Files.exists(MOUNT.resolve("cgroup.controllers"));
+        return Files.exists(CGROUP_ROOT.resolve("cgroup.controllers"));
     }
 
     /// Limits everything in a group that exists.
-    static void applySharedLimits(String group, SiteLimits limits) throws IOException {
+    static void applySharedLimits(String cgroup, SiteLimits limits) throws IOException {
         var together = limits.together();
         if (together.memoryBytes() > 0) {
-            writeSetting(group, isCgroupV2() ? "memory.max" : "memory.limit_in_bytes", Long.toString(together.memoryBytes()));
+            writeSetting(cgroup, isCgroupV2() ? "memory.max" : "memory.limit_in_bytes", Long.toString(together.memoryBytes()));
         }
         if (together.nanoCpus() > 0) {
             var quota = Long.toString(Math.max(1000, together.nanoCpus() / 10_000));
             // The kernel's default period is 100,000 microseconds.
-            writeSetting(group, isCgroupV2() ? "cpu.max" : "cpu.cfs_quota_us", quota);
+            writeSetting(cgroup, isCgroupV2() ? "cpu.max" : "cpu.cfs_quota_us", quota);
         }
         if (limits.totalProcesses() > 0 && hasController("pids")) {
-            writeSetting(group, "pids.max", Integer.toString(limits.totalProcesses()));
+            writeSetting(cgroup, "pids.max", Integer.toString(limits.totalProcesses()));
         }
     }
 
-    private static void writeSetting(String group, String setting, String value) throws IOException {
-        var hierarchy = isCgroupV2() ? MOUNT : MOUNT.resolve(setting.substring(0, setting.indexOf('.')));
-        Files.writeString(hierarchy.resolve(group.substring(1)).resolve(setting), value);
+    private static void writeSetting(String cgroup, String setting, String value) throws IOException {
+        var hierarchy = isCgroupV2() ? CGROUP_ROOT : CGROUP_ROOT.resolve(setting.substring(0, setting.indexOf('.')));
+        Files.writeString(hierarchy.resolve(cgroup.substring(1)).resolve(setting), value);
     }
 
     /// Removes a group and all groups in it.
     ///
     /// Its processes have ended, but the kernel may still count them for a moment.
-    static void remove(String group, Duration timeout) throws IOException {
+    static void remove(String cgroup, Duration timeout) throws IOException {
         var deadline = System.nanoTime() + timeout.toNanos();
         for (var hierarchy : hierarchies()) {
-            var directory = hierarchy.resolve(group.substring(1));
+            var directory = hierarchy.resolve(cgroup.substring(1));
             while (!tryRemoveTree(directory)) {
                 if (System.nanoTime() > deadline) {
                     throw new MachineFailure("cgroup %s is still in use".formatted(directory));
@@ -160,9 +160,9 @@ public final class CgroupPaths {
     }
 
     /// Removes a group from each hierarchy in which it has neither processes nor groups.
-    static void removeUnused(String group) throws IOException {
+    static void removeUnused(String cgroup) throws IOException {
         for (var hierarchy : hierarchies()) {
-            removeIfEmpty(hierarchy.resolve(group.substring(1)));
+            removeIfEmpty(hierarchy.resolve(cgroup.substring(1)));
         }
     }
 
@@ -199,10 +199,10 @@ public final class CgroupPaths {
 
     private static List<Path> hierarchies() throws IOException {
         var hierarchies = new ArrayList<Path>();
-        if (Files.exists(MOUNT.resolve("cgroup.controllers"))) {
-            return List.of(MOUNT);
+        if (Files.exists(CGROUP_ROOT.resolve("cgroup.controllers"))) {
+            return List.of(CGROUP_ROOT);
         }
-        try (var entries = Files.newDirectoryStream(MOUNT, Files::isDirectory)) {
+        try (var entries = Files.newDirectoryStream(CGROUP_ROOT, Files::isDirectory)) {
             for (var entry : entries) {
                 if (!Files.isSymbolicLink(entry)) {
                     hierarchies.add(entry);

@@ -20,22 +20,22 @@ public final class EtcFiles {
     private EtcFiles() {}
 
     static void write(Machine machine, MachineFolder folder) throws IOException {
-        var given = folder.injectedFiles();
-        Files.createDirectories(given);
-        MachineStorage.writeAtomically(given.resolve("hostname"), machine.name() + "\n");
-        MachineStorage.writeAtomically(given.resolve("hosts"), """
+        var etcDirectory = folder.injectedFiles();
+        Files.createDirectories(etcDirectory);
+        MachineStorage.writeAtomically(etcDirectory.resolve("hostname"), machine.name() + "\n");
+        MachineStorage.writeAtomically(etcDirectory.resolve("hosts"), """
                 127.0.0.1 localhost
                 ::1 localhost ip6-localhost ip6-loopback
                 %s %s
                 """.formatted(machine.address(), machine.name()));
-        MachineStorage.writeAtomically(given.resolve("resolv.conf"), resolvers());
-        if (!Files.exists(given.resolve("machine-id"))) {
+        MachineStorage.writeAtomically(etcDirectory.resolve("resolv.conf"), resolvers());
+        if (!Files.exists(etcDirectory.resolve("machine-id"))) {
             MachineStorage.writeAtomically(
-                    given.resolve("machine-id"), UUID.randomUUID().toString().replace("-", "") + "\n");
+                    etcDirectory.resolve("machine-id"), UUID.randomUUID().toString().replace("-", "") + "\n");
         }
         for (var name : NAMES) {
             Files.setPosixFilePermissions(
-                    given.resolve(name), java.nio.file.attribute.PosixFilePermissions.fromString("rw-r--r--"));
+                    etcDirectory.resolve(name), java.nio.file.attribute.PosixFilePermissions.fromString("rw-r--r--"));
         }
     }
 

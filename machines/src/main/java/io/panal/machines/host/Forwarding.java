@@ -5,9 +5,9 @@ package io.panal.machines.host;
 final class Forwarding {
     /// The setting's previous value. Other programs may read the file. It disappears at a reboot, like the setting
     /// itself.
-    private static final String FOUND = "/run/panal-ip-forward";
+    private static final String PREVIOUS_VALUE_FILE = "/run/panal-ip-forward";
 
-    private static final String SETTING = "/proc/sys/net/ipv4/ip_forward";
+    private static final String IP_FORWARD_FILE = "/proc/sys/net/ipv4/ip_forward";
 
     private Forwarding() {}
 
@@ -27,7 +27,7 @@ final class Forwarding {
                     cat SETTING >FOUND
                     echo 1 >SETTING
                 fi
-                """.replace("SETTING", SETTING).replace("FOUND", FOUND);
+                """.replace("SETTING", IP_FORWARD_FILE).replace("FOUND", PREVIOUS_VALUE_FILE);
     }
 
     /// Shell lines that restore the previous value, unless there is another bridge, tunnel or veth interface, which
@@ -46,6 +46,6 @@ final class Forwarding {
                         rm -f FOUND
                     fi
                 fi
-                """.replace("SETTING", SETTING).replace("FOUND", FOUND);
+                """.replace("SETTING", IP_FORWARD_FILE).replace("FOUND", PREVIOUS_VALUE_FILE);
     }
 }

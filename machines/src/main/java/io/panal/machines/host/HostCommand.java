@@ -60,12 +60,12 @@ public final class HostCommand {
 
     /// Runs a shell script. If it fails, the exception's message is the script's output.
     ///
-    /// @param what describes the failed step to the user: "the machine cannot be started"
-    public static void script(String what, List<String> shell, String script) throws IOException {
+    /// @param failureMessage describes the failed step to the user: "the machine cannot be started"
+    public static void script(String failureMessage, List<String> shell, String script) throws IOException {
         var result = run(shell, script);
         if (result.status() != 0) {
-            var said = (result.errors() + result.output()).strip();
-            throw new MachineFailure(what + ": " + (said.isEmpty() ? "status " + result.status() : said));
+            var output = (result.errors() + result.output()).strip();
+            throw new MachineFailure(failureMessage + ": " + (output.isEmpty() ? "status " + result.status() : output));
         }
     }
 

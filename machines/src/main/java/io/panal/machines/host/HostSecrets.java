@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// A search of the whole disk would take minutes, so only settings are searched to any depth.
 final class HostSecrets {
     /// Large, and without secrets.
-    private static final List<String> PUBLIC = List.of("/usr", "/nix", "/snap", "/var/lib/apt", "/var/lib/dpkg");
+    private static final List<String> UNSEARCHED_DIRECTORIES = List.of("/usr", "/nix", "/snap", "/var/lib/apt", "/var/lib/dpkg");
 
     private HostSecrets() {}
 
@@ -23,7 +23,7 @@ final class HostSecrets {
     /// @param needed absolute paths without links; they and the directories above them stay
     static String whiteoutScript(Collection<String> hidden, List<Path> needed) {
         var skipped = Stream.of(
-                        PUBLIC.stream(),
+                        UNSEARCHED_DIRECTORIES.stream(),
                         hidden.stream().map(path -> "/" + path),
                         needed.stream().map(Path::toString))
                 .flatMap(paths -> paths)

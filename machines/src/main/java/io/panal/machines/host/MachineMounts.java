@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class MachineMounts {
     private static final Path ROOT = Path.of("/");
     /// Programs and libraries. They are mounted if the host has them on separate file systems.
-    private static final List<Path> SYSTEM = Stream.of("/usr", "/opt", "/nix", "/bin", "/sbin", "/lib", "/lib64")
+    private static final List<Path> SYSTEM_DIRECTORIES = Stream.of("/usr", "/opt", "/nix", "/bin", "/sbin", "/lib", "/lib64")
             .map(Path::of)
             .toList();
     /// The host's secrets, its users' files, and the data of other engines.
@@ -45,13 +45,13 @@ final class MachineMounts {
             "var/spool",
             "var/tmp");
     /// New file systems in every machine.
-    private static final List<Path> FRESH =
+    private static final List<Path> PRIVATE_MOUNT_POINTS =
             Stream.of("/run", "/tmp", "/dev", "/proc", "/sys").map(Path::of).toList();
 
-    private final List<Path> points;
+    private final List<Path> mountPoints;
 
-    private MachineMounts(List<Path> points) {
-        this.points = points;
+    private MachineMounts(List<Path> mountPoints) {
+        this.mountPoints = mountPoints;
     }
 
     static MachineMounts current() throws IOException {
@@ -72,7 +72,7 @@ final class MachineMounts {
     static Set<String> hiddenDirectories(Path storage) throws IOException {
         var hidden = new TreeSet<>(HIDDEN);
         var isHidden = HIDDEN.stream().map(ROOT::resolve).anyMatch(storage::startsWith)
-                || FRESH.stream().anyMatch(storage::startsWith);
+                || PRIVATE_MOUNT_POINTS.stream().anyMatch(storage::startsWith);
         if (!isHidden) {
             hidden.add(ROOT.relativize(outermostPrivate(storage)).toString());
         }
@@ -103,8 +103,8 @@ final class MachineMounts {
                 }
             }
         }
-        points.stream()
-                .filter(point -> SYSTEM.stream().anyMatch(point::startsWith))
+        mountPoints.stream()
+                .filter(point -> SYSTEM_DIRECTORIES.stream().anyMatch(point::startsWith))
                 .forEach(bind::add);
         return bind.stream()
                 .filter(path -> bind.stream().noneMatch(other -> !other.equals(path) && path.startsWith(other)))
@@ -112,12 +112,12 @@ final class MachineMounts {
     }
 
     private boolean isVisibleThroughOverlay(Path path, Path storage) throws IOException {
-        var hides = Stream.concat(hiddenDirectories(storage).stream().map(ROOT::resolve), FRESH.stream());
+        var hides = Stream.concat(hiddenDirectories(storage).stream().map(ROOT::resolve), PRIVATE_MOUNT_POINTS.stream());
         return mountPointOf(path).equals(ROOT) && hides.noneMatch(path::startsWith);
     }
 
     private Path mountPointOf(Path path) {
-        return points.stream().filter(path::startsWith).findFirst().orElse(ROOT);
+        return mountPoints.stream().filter(path::startsWith).findFirst().orElse(ROOT);
     }
 
     /// The kernel writes space, tab, newline and backslash as three octal digits.

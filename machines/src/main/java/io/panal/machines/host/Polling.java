@@ -7,12 +7,12 @@ import java.time.Duration;
 
 /// The pause between two checks of something that the kernel does not announce.
 public final class Polling {
-    private static final Duration BRIEF = Duration.ofMillis(5);
+    private static final Duration SHORT_INTERVAL = Duration.ofMillis(5);
 
     private Polling() {}
 
     static void sleepBriefly() throws InterruptedIOException {
-        sleep(BRIEF);
+        sleep(SHORT_INTERVAL);
     }
 
     /// For checks over a network.
@@ -33,13 +33,13 @@ public final class Polling {
     }
 
     /// @return whether the condition held in time
-    public static boolean awaitCondition(Condition condition, Duration timeout, Duration between) throws IOException {
+    public static boolean awaitCondition(Condition condition, Duration timeout, Duration pollInterval) throws IOException {
         Deadline deadline = Deadline.after(timeout);
         while (!condition.holds()) {
             if (deadline.isOver()) {
                 return false;
             }
-            sleep(between);
+            sleep(pollInterval);
         }
         return true;
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /// Finds programs of the host, even if root's path lacks their directory, as after a plain `su`.
 final class Programs {
-    private static final List<String> SYSTEM = List.of("/usr/local/sbin", "/usr/sbin", "/sbin", "/usr/bin", "/bin");
+    private static final List<String> SYSTEM_DIRECTORIES = List.of("/usr/local/sbin", "/usr/sbin", "/sbin", "/usr/bin", "/bin");
 
     private Programs() {}
 
@@ -32,7 +32,7 @@ final class Programs {
                 directories.add(directory);
             }
         }
-        SYSTEM.stream().filter(directory -> !directories.contains(directory)).forEach(directories::add);
+        SYSTEM_DIRECTORIES.stream().filter(directory -> !directories.contains(directory)).forEach(directories::add);
         return directories;
     }
 }

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 /// What a host needs to run machines.
 public final class Requirements {
     /// Maps programs to Debian packages.
-    private static final Map<String, String> PROGRAMS = new TreeMap<>(Map.of(
+    private static final Map<String, String> LOCAL_DRIVER_PROGRAMS = new TreeMap<>(Map.of(
             "containerd", "containerd",
             "runc", "runc",
             "ip", "iproute2",
@@ -81,7 +81,7 @@ public final class Requirements {
     }
 
     private static void checkLocal(MachineStorage storage, MachineLimits limits) throws IOException {
-        requirePrograms(PROGRAMS);
+        requirePrograms(LOCAL_DRIVER_PROGRAMS);
         CgroupPaths.requireControllers(limits);
         checkPath(storage);
         var existing = storage.path();

@@ -15,7 +15,7 @@ public record Address(long bits) implements Comparable<Address> {
     /// Reads dotted decimal notation.
     public static Address parse(String text) throws MachineFailure {
         long bits = Ipv4Addresses.parse(text);
-        if (bits == Ipv4Addresses.NOTHING || text.contains("/")) {
+        if (bits == Ipv4Addresses.INVALID || text.contains("/")) {
             throw new MachineFailure("invalid IP address: " + text);
         }
         return new Address(bits);

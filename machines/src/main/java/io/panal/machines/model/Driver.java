@@ -34,8 +34,8 @@ public sealed interface Driver {
     /// @param software the software, as for an existing server
     record Virtual(Hypervisor hypervisor, MachineSubnet subnet, MachineLimits limits, String image, String software)
             implements Driver {
-        private static final long USUAL_MEMORY_MEGABYTES = 2_048;
-        private static final long USUAL_DISK_BYTES = 20_000L << 20;
+        private static final long DEFAULT_MEMORY_MEGABYTES = 2_048;
+        private static final long DEFAULT_DISK_BYTES = 20_000L << 20;
 
         @Override
         public String name() {
@@ -50,11 +50,11 @@ public sealed interface Driver {
         }
 
         public long memoryMegabytes() {
-            return limits.memoryBytes() > 0 ? limits.memoryMegabytes() : USUAL_MEMORY_MEGABYTES;
+            return limits.memoryBytes() > 0 ? limits.memoryMegabytes() : DEFAULT_MEMORY_MEGABYTES;
         }
 
         public long diskBytes() {
-            return limits.diskBytes() > 0 ? limits.diskBytes() : USUAL_DISK_BYTES;
+            return limits.diskBytes() > 0 ? limits.diskBytes() : DEFAULT_DISK_BYTES;
         }
     }
 }

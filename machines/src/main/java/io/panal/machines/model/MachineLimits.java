@@ -10,9 +10,9 @@ import java.math.BigDecimal;
 /// @param diskBytes   size of the machine's own disk; with zero it shares the host's file system
 public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
     private static final long MEGABYTE = 1024L * 1024;
-    private static final long SMALLEST_MEMORY = 256 * MEGABYTE;
-    private static final long SMALLEST_DISK = 512 * MEGABYTE;
-    private static final BigDecimal NANO = BigDecimal.valueOf(1_000_000_000L);
+    private static final long MEMORY_BYTES_MIN = 256 * MEGABYTE;
+    private static final long DISK_BYTES_MIN = 512 * MEGABYTE;
+    private static final BigDecimal NANO_CPUS_PER_CORE = BigDecimal.valueOf(1_000_000_000L);
 
     public static MachineLimits none() {
         return new MachineLimits(0, 0, 0);
@@ -25,11 +25,11 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
     /// @param disk   like memory
     public static MachineLimits parse(String cpus, String memory, String disk) throws MachineFailure {
         var limits = new MachineLimits(parseNanoCpus(cpus), parseBytes("memory", memory), parseBytes("disk-size", disk));
-        if (limits.memoryBytes > 0 && limits.memoryBytes < SMALLEST_MEMORY) {
+        if (limits.memoryBytes > 0 && limits.memoryBytes < MEMORY_BYTES_MIN) {
             throw new MachineFailure(
                     "invalid value \"%s\" for memory: a machine needs at least 256m".formatted(memory));
         }
-        if (limits.diskBytes > 0 && limits.diskBytes < SMALLEST_DISK) {
+        if (limits.diskBytes > 0 && limits.diskBytes < DISK_BYTES_MIN) {
             throw new MachineFailure(
                     "invalid value \"%s\" for disk-size: a machine needs at least 512m".formatted(disk));
         }
@@ -40,7 +40,7 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
     ///
     /// @throws MachineFailure with docker's message, if the host has fewer cores
     public MachineLimits validateCpus(int cores) throws MachineFailure {
-        if (BigDecimal.valueOf(nanoCpus).compareTo(NANO.multiply(BigDecimal.valueOf(cores))) > 0) {
+        if (BigDecimal.valueOf(nanoCpus).compareTo(NANO_CPUS_PER_CORE.multiply(BigDecimal.valueOf(cores))) > 0) {
             throw new MachineFailure(
                     "range of CPUs is from 0.01 to %d.00, as there are only %d CPUs available".formatted(cores, cores));
         }
@@ -52,7 +52,7 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
             return 0;
         }
         try {
-            var nano = new BigDecimal(text).multiply(NANO).longValueExact();
+            var nano = new BigDecimal(text).multiply(NANO_CPUS_PER_CORE).longValueExact();
             if (nano >= 10_000_000L) {
                 return nano;
             }
@@ -67,13 +67,13 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
                 .formatted(text);
     }
 
-    private static long parseBytes(String what, String text) throws MachineFailure {
+    private static long parseBytes(String flagName, String text) throws MachineFailure {
         if (text.isEmpty()) {
             return 0;
         }
         return Sizes.parse(text.matches("[0-9.]+") ? text + "m" : text)
                 .orElseThrow(() -> new MachineFailure(
-                        "invalid value \"%s\" for %s: megabytes, or a size such as 512m or 2g".formatted(text, what)));
+                        "invalid value \"%s\" for %s: megabytes, or a size such as 512m or 2g".formatted(text, flagName)));
     }
 
     public long memoryMegabytes() {

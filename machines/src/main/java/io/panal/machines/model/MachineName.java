@@ -6,10 +6,10 @@ import java.util.regex.Pattern;
 /// A machine's name, which is also its host name: one DNS label of at most 63 characters.
 public record MachineName(String text) implements Comparable<MachineName> {
     private static final Pattern HOST_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9\\-.]*");
-    private static final Pattern LABEL = Pattern.compile("[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?");
+    private static final Pattern DNS_LABEL = Pattern.compile("[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?");
 
     public MachineName {
-        if (!LABEL.matcher(text).matches()) {
+        if (!DNS_LABEL.matcher(text).matches()) {
             throw new IllegalStateException("no DNS label: " + text);
         }
     }
@@ -19,7 +19,7 @@ public record MachineName(String text) implements Comparable<MachineName> {
         if (!HOST_NAME.matcher(text).matches()) {
             throw new MachineFailure("Invalid hostname specified. Allowed hostname chars are: 0-9a-zA-Z . -");
         }
-        if (!LABEL.matcher(text).matches()) {
+        if (!DNS_LABEL.matcher(text).matches()) {
             throw new MachineFailure(
                     ("Invalid hostname specified. \"%s\" is not a DNS label: at most 63 letters, digits"
                                     + " and hyphens, no dot, no hyphen at the end")

@@ -63,9 +63,9 @@ public record MachineSite(
         if (storage.equals(DEFAULT_STORAGE)) {
             return "panal-machines";
         }
-        var sum = new CRC32();
-        sum.update(storage.toString().getBytes(StandardCharsets.UTF_8));
-        return "panal-machines-%08x".formatted(sum.getValue());
+        var checksum = new CRC32();
+        checksum.update(storage.toString().getBytes(StandardCharsets.UTF_8));
+        return "panal-machines-%08x".formatted(checksum.getValue());
     }
 
     /// The directory for state that ends with a reboot: runc's state, process ids, locks.

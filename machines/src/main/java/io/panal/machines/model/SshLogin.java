@@ -4,6 +4,6 @@ package io.panal.machines.model;
 ///
 /// @param key the private key's file; empty for the keys that the ssh client tries itself
 public record SshLogin(String user, int port, String key) {
-    public static final int USUAL_PORT = 22;
+    public static final int DEFAULT_PORT = 22;
     public static final String ROOT = "root";
 }

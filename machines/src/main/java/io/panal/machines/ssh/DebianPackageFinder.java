@@ -18,7 +18,7 @@ import java.util.Set;
 /// @param home the installation's directory
 public record DebianPackageFinder(Path home) {
     /// Where an installed Panal keeps the package that it creates from its own files.
-    private static final Path MADE = Path.of("/var/cache/panal/machines");
+    private static final Path PACKAGE_CACHE = Path.of("/var/cache/panal/machines");
 
     /// For the installation that this host's own machines run.
     public static DebianPackageFinder of(MachineSite site) {
@@ -64,7 +64,7 @@ public record DebianPackageFinder(Path home) {
         if (facts.status() != 0 || !facts.output().strip().endsWith(" " + architecture)) {
             return Optional.empty();
         }
-        var made = HostCommand.run(List.of(pack.toString(), MADE.toString()), "");
+        var made = HostCommand.run(List.of(pack.toString(), PACKAGE_CACHE.toString()), "");
         if (made.status() != 0) {
             throw new MachineFailure("cannot create a package from the installed files: "
                     + made.errors().strip());

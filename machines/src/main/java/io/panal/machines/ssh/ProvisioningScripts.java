@@ -14,18 +14,18 @@ import java.util.stream.Stream;
 ///
 /// As with docker-machine, the server's host name becomes the machine's name, and its daemon also listens with TLS.
 record ProvisioningScripts(Machine machine, MachineFolder folder) {
-    private static final String DIRECTORY = "/etc/panal/machine";
-    private static final String UNIT = "/etc/systemd/system/panal.service.d/10-machine.conf";
+    private static final String CERTIFICATE_DIRECTORY = "/etc/panal/machine";
+    private static final String SYSTEMD_DROP_IN = "/etc/systemd/system/panal.service.d/10-machine.conf";
 
     /// Prepares the server.
     ///
-    /// @param file the package's path on the server; empty if Panal is already installed
-    String installScript(String file) throws IOException {
+    /// @param packageFile the package's path on the server; empty if Panal is already installed
+    String installScript(String packageFile) throws IOException {
         return """
                 set -eu
                 invocation() { systemctl show --property InvocationID panal.service 2>/dev/null || :; }
                 before=$(invocation)
-                """ + hostNameCommands() + certificateCommands() + systemdDropInCommands() + packageInstallCommands(file) + """
+                """ + hostNameCommands() + certificateCommands() + systemdDropInCommands() + packageInstallCommands(packageFile) + """
                 systemctl daemon-reload
                 systemctl enable --quiet panal.service
                 # Installing it has started it, unless it was there in this version already.
@@ -50,9 +50,9 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
     }
 
     private String certificateCommands() throws IOException {
-        var script = new StringBuilder("(\numask 077\nmkdir -p %s\n".formatted(DIRECTORY));
+        var script = new StringBuilder("(\numask 077\nmkdir -p %s\n".formatted(CERTIFICATE_DIRECTORY));
         for (var file : List.of("ca.pem", "server.pem", "server-key.pem")) {
-            script.append("cat >%s/%s <<'PEM'\n".formatted(DIRECTORY, file))
+            script.append("cat >%s/%s <<'PEM'\n".formatted(CERTIFICATE_DIRECTORY, file))
                     .append(Files.readString(folder.path().resolve(file)))
                     .append("PEM\n");
         }
@@ -69,11 +69,11 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
                                 "tcp://0.0.0.0:" + Machine.ENGINE_PORT,
                                 "--tlsverify",
                                 "--tlscacert",
-                                DIRECTORY + "/ca.pem",
+                                CERTIFICATE_DIRECTORY + "/ca.pem",
                                 "--tlscert",
-                                DIRECTORY + "/server.pem",
+                                CERTIFICATE_DIRECTORY + "/server.pem",
                                 "--tlskey",
-                                DIRECTORY + "/server-key.pem"),
+                                CERTIFICATE_DIRECTORY + "/server-key.pem"),
                         engine.arguments().stream())
                 .map(argument -> quoteForSystemd(argument).replace("$", "$$"))
                 .collect(Collectors.joining(" "));
@@ -88,8 +88,8 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
                 {ENVIRONMENT}ExecStart=
                 ExecStart=/usr/lib/panal/panal daemon {ARGUMENTS} $PANAL_OPTIONS
                 UNIT
-                """.replace("{DIRECTORY}", UNIT.substring(0, UNIT.lastIndexOf('/')))
-                .replace("{UNIT}", UNIT)
+                """.replace("{DIRECTORY}", SYSTEMD_DROP_IN.substring(0, SYSTEMD_DROP_IN.lastIndexOf('/')))
+                .replace("{UNIT}", SYSTEMD_DROP_IN)
                 .replace("{ENVIRONMENT}", environment)
                 .replace("{ARGUMENTS}", arguments);
     }

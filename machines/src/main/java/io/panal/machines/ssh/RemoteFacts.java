@@ -13,7 +13,7 @@ import java.util.Map;
 /// @param panalVersion        the installed version of Panal; empty without one
 record RemoteFacts(String system, String architecture, boolean hasSystemd, boolean hasRootAccess, String panalVersion) {
     /// Prints lines `panal:NAME=VALUE`, because the login itself may print other lines.
-    static final String QUESTIONS = """
+    static final String PROBE_SCRIPT = """
             system=$(. /etc/os-release 2>/dev/null && echo "$PRETTY_NAME") || system=$(uname -sr)
             echo "panal:system=$system"
             ! command -v apt-get >/dev/null 2>&1 || echo "panal:architecture=$(dpkg --print-architecture)"
@@ -23,14 +23,14 @@ record RemoteFacts(String system, String architecture, boolean hasSystemd, boole
                 ii*) echo "panal:panal=$(dpkg-query -W -f '${Version}' panal)" ;;
             esac
             """;
-    private static final String MARK = "panal:";
+    private static final String LINE_PREFIX = "panal:";
 
-    static RemoteFacts parse(String said) {
+    static RemoteFacts parse(String output) {
         Map<String, String> facts = new HashMap<>();
-        for (String line : said.lines().toList()) {
+        for (String line : output.lines().toList()) {
             int equals = line.indexOf('=');
-            if (line.startsWith(MARK) && equals > 0) {
-                facts.put(line.substring(MARK.length(), equals), line.substring(equals + 1));
+            if (line.startsWith(LINE_PREFIX) && equals > 0) {
+                facts.put(line.substring(LINE_PREFIX.length(), equals), line.substring(equals + 1));
             }
         }
         return new RemoteFacts(

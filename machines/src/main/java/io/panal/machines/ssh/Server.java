@@ -16,29 +16,29 @@ import java.util.function.Consumer;
 ///
 /// @param machine the machine's record
 public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
-    private static final List<String> AS_ROOT =
+    private static final List<String> ROOT_SHELL_COMMAND =
             List.of("sh", "-c", "if [ \"$(id -u)\" -eq 0 ]; then exec sh -s; else exec sudo -n sh -s; fi");
-    private static final String RECEIVE =
+    private static final String RECEIVE_PACKAGE_SCRIPT =
             "set -e; d=$(mktemp -d /var/tmp/panal.XXXXXX); chmod 755 \"$d\"; cat >\"$d/panal.deb\"; echo \"panal:$d\"";
-    private static final int TOLD_LINES = 10;
+    private static final int ERROR_OUTPUT_LINES_MAX = 10;
     private static final Duration REBOOT_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /// Installs Panal unless it is installed, and makes its daemon listen with TLS.
     ///
-    /// @param desired   a package that is always installed; empty to use the installed Panal, or a package found on
-    /// this host
-    /// @param software finds a package
-    /// @param steps    gets one line for each step
-    public void install(String desired, DebianPackageFinder software, Consumer<String> steps) throws IOException {
+    /// @param packageFile a package that is always installed; empty to use the installed Panal, or a package found
+    ///     on this host
+    /// @param packageFinder finds a package
+    /// @param steps gets one line for each step
+    public void install(String packageFile, DebianPackageFinder packageFinder, Consumer<String> steps) throws IOException {
         var facts = RemoteFacts.parse(
-                ssh.run(List.of("sh", "-s"), RemoteFacts.QUESTIONS).output());
+                ssh.run(List.of("sh", "-s"), RemoteFacts.PROBE_SCRIPT).output());
         facts.requireInstallable(ssh);
         var file = "";
-        if (desired.isEmpty() && !facts.panalVersion().isEmpty()) {
+        if (packageFile.isEmpty() && !facts.panalVersion().isEmpty()) {
             steps.accept("Panal %s is already installed on %s.".formatted(facts.panalVersion(), facts.system()));
         } else {
-            var source = desired.isEmpty() ? software.find(facts.architecture()) : Path.of(desired);
+            var source = packageFile.isEmpty() ? packageFinder.find(facts.architecture()) : Path.of(packageFile);
             steps.accept("Copying %s (%d MB) to %s..."
                     .formatted(source, Math.ceilDiv(Files.size(source), 1_000_000), facts.system()));
             file = uploadPackage(source);
@@ -64,9 +64,9 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
                 if (!readBootIdentity().equals(before)) {
                     return;
                 }
-            } catch (MachineFailure away) {
+            } catch (MachineFailure unreachable) {
                 if (System.nanoTime() > deadline) {
-                    throw away;
+                    throw unreachable;
                 }
             }
             Polling.sleep(POLL_INTERVAL);
@@ -75,11 +75,11 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
 
     /// Waits until the server accepts a login.
     ///
-    /// @param isThere whether the server still exists, so that waiting makes sense
+    /// @param presence whether the server still exists, so that waiting makes sense
     /// @return whether it accepted one
-    public boolean awaitLogin(Duration timeout, PresenceCheck isThere) throws IOException {
+    public boolean awaitLogin(Duration timeout, PresenceCheck presence) throws IOException {
         var deadline = System.nanoTime() + timeout.toNanos();
-        while (isThere.isPresent() && System.nanoTime() < deadline) {
+        while (presence.isPresent() && System.nanoTime() < deadline) {
             try {
                 if (ssh.run(List.of("true"), "").status() == 0) {
                     return true;
@@ -98,8 +98,8 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
     }
 
     private String readBootIdentity() throws IOException {
-        var question = "cat /proc/sys/kernel/random/boot_id; cut -d ' ' -f 22 /proc/1/stat";
-        return ssh.run(List.of("sh", "-c", question), "").output();
+        var script = "cat /proc/sys/kernel/random/boot_id; cut -d ' ' -f 22 /proc/1/stat";
+        return ssh.run(List.of("sh", "-c", script), "").output();
     }
 
     /// Whether a program on the server listens on a port, even if a firewall closes it. `0A` is the kernel's code
@@ -112,9 +112,9 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
     /// A text that changes as long as systemd waits for the daemon's start, which the daemon extends while it makes
     /// progress; empty at all other times.
     public String readStartupProgress() throws IOException {
-        var question =
+        var script =
                 "[ \"$(systemctl show --property SubState --value panal.service)\" != start ] || cat /proc/uptime";
-        return ssh.run(List.of("sh", "-c", question), "").output();
+        return ssh.run(List.of("sh", "-c", script), "").output();
     }
 
     /// The last lines of the daemon's log.
@@ -124,17 +124,17 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
 
     /// Runs a script as root.
     ///
-    /// @param what describes the step to the user
-    public String runAsRoot(String what, String script) throws IOException {
-        var result = ssh.run(AS_ROOT, script);
+    /// @param errorPrefix describes the step to the user
+    public String runAsRoot(String errorPrefix, String script) throws IOException {
+        var result = ssh.run(ROOT_SHELL_COMMAND, script);
         if (result.status() != 0) {
-            throw new MachineFailure(what + ": " + describeFailure(result));
+            throw new MachineFailure(errorPrefix + ": " + describeFailure(result));
         }
         return result.output();
     }
 
     private String uploadPackage(Path source) throws IOException {
-        var result = ssh.run(List.of("sh", "-c", RECEIVE), source);
+        var result = ssh.run(List.of("sh", "-c", RECEIVE_PACKAGE_SCRIPT), source);
         for (var line : result.output().lines().toList()) {
             if (result.status() == 0 && line.startsWith("panal:/")) {
                 return line.substring("panal:".length()) + "/panal.deb";
@@ -147,6 +147,6 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
         var lines = (result.output() + result.errors()).strip().lines().toList();
         return lines.isEmpty()
                 ? "status " + result.status()
-                : String.join("\n  ", lines.subList(Math.max(0, lines.size() - TOLD_LINES), lines.size()));
+                : String.join("\n  ", lines.subList(Math.max(0, lines.size() - ERROR_OUTPUT_LINES_MAX), lines.size()));
     }
 }

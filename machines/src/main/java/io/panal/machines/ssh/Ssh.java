@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 /// @param knownHosts where the host's key is stored
 public record Ssh(Address address, SshLogin login, Path knownHosts) {
     /// ssh's exit status if it could not run the command.
-    private static final int OWN_FAILURE = 255;
+    private static final int SSH_ERROR_STATUS = 255;
 
     /// The command of this host that runs a program there.
     ///
@@ -65,7 +65,7 @@ public record Ssh(Address address, SshLogin login, Path knownHosts) {
     }
 
     private CommandResult requireLoginSuccess(CommandResult result) throws MachineFailure {
-        if (result.status() == OWN_FAILURE) {
+        if (result.status() == SSH_ERROR_STATUS) {
             throw new MachineFailure(
                     new SshLoginErrors(this).explain(result.errors().strip()));
         }

@@ -7,37 +7,37 @@ import java.util.regex.Pattern;
 ///
 /// Recognises OpenSSH's messages (ssh.c, sshconnect.c), which have not changed since version 5.
 record SshLoginErrors(Ssh ssh) {
-    private static final Pattern OFFENDING = Pattern.compile("(?m)^Offending .*key in (.+):\\d+\\s*$");
+    private static final Pattern OFFENDING_KEY_LINE = Pattern.compile("(?m)^Offending .*key in (.+):\\d+\\s*$");
 
-    String explain(String said) {
-        if (said.contains("HOST IDENTIFICATION HAS CHANGED") || said.contains("Host key verification failed")) {
-            return changedHostKeyMessage(said);
+    String explain(String stderr) {
+        if (stderr.contains("HOST IDENTIFICATION HAS CHANGED") || stderr.contains("Host key verification failed")) {
+            return changedHostKeyMessage(stderr);
         }
-        if (said.contains("Permission denied") || said.contains("Too many authentication failures")) {
-            return rejectedKeyMessage(said);
+        if (stderr.contains("Permission denied") || stderr.contains("Too many authentication failures")) {
+            return rejectedKeyMessage(stderr);
         }
-        if (said.contains("Connection refused")
-                || said.contains("timed out")
-                || said.contains("No route to host")
-                || said.contains("unreachable")) {
+        if (stderr.contains("Connection refused")
+                || stderr.contains("timed out")
+                || stderr.contains("No route to host")
+                || stderr.contains("unreachable")) {
             return "no SSH server responds at %s, port %d: %s. Is the host on, is sshd running, is the port open?"
-                    .formatted(ssh.address(), port(), lastLine(said));
+                    .formatted(ssh.address(), port(), lastLine(stderr));
         }
         return "ssh cannot log in to %s: %s"
-                .formatted(ssh.address(), said.isEmpty() ? "it closed the connection without a message" : said);
+                .formatted(ssh.address(), stderr.isEmpty() ? "it closed the connection without a message" : stderr);
     }
 
-    private String changedHostKeyMessage(String said) {
-        var offending = OFFENDING.matcher(said);
+    private String changedHostKeyMessage(String stderr) {
+        var offending = OFFENDING_KEY_LINE.matcher(stderr);
         var file = offending.find() ? offending.group(1) : ssh.knownHosts().toString();
         var host =
-                port() == SshLogin.USUAL_PORT ? ssh.address().toString() : "[%s]:%d".formatted(ssh.address(), port());
+                port() == SshLogin.DEFAULT_PORT ? ssh.address().toString() : "[%s]:%d".formatted(ssh.address(), port());
         return ("the SSH key of the host at %s has changed: another host may have taken its place."
                         + " If you have reinstalled it, remove its old key and try again:\n  ssh-keygen -f %s -R '%s'")
                 .formatted(ssh.address(), file, host);
     }
 
-    private String rejectedKeyMessage(String said) {
+    private String rejectedKeyMessage(String stderr) {
         var key = ssh.login().key();
         return """
                 %s does not accept "%s" with any of %s (%s). Add a key there, with the user's password:
@@ -46,7 +46,7 @@ record SshLoginErrors(Ssh ssh) {
                         ssh.address(),
                         ssh.login().user(),
                         key.isEmpty() ? "your keys" : "the keys in " + key,
-                        lastLine(said),
+                        lastLine(stderr),
                         key.isEmpty() ? "" : "-i %s ".formatted(key),
                         port(),
                         ssh.login().user(),
@@ -57,7 +57,7 @@ record SshLoginErrors(Ssh ssh) {
         return ssh.login().port();
     }
 
-    private static String lastLine(String said) {
-        return said.substring(said.lastIndexOf('\n') + 1).strip();
+    private static String lastLine(String stderr) {
+        return stderr.substring(stderr.lastIndexOf('\n') + 1).strip();
     }
 }

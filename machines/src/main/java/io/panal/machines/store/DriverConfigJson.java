@@ -33,7 +33,7 @@ final class DriverConfigJson {
             }
             case Driver.Virtual virtual -> {
                 record.put("SSHUser", SshLogin.ROOT);
-                record.put("SSHPort", SshLogin.USUAL_PORT);
+                record.put("SSHPort", SshLogin.DEFAULT_PORT);
                 record.put(
                         "SSHKeyPath",
                         storage.folder(machine.name()).path().resolve("id").toString());

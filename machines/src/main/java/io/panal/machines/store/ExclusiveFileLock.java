@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The kernel's record locks belong to a whole process, so a second lock separates this process's threads.
 public final class ExclusiveFileLock implements AutoCloseable {
-    private static final Map<Path, Semaphore> THREADS = new ConcurrentHashMap<>();
+    private static final Map<Path, Semaphore> THREAD_LOCKS = new ConcurrentHashMap<>();
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    private final Semaphore threads;
+    private final Semaphore threadLock;
     private final Path file;
     private final FileChannel channel;
-    private boolean fileGoes;
+    private boolean deletesFileOnClose;
 
-    private ExclusiveFileLock(Semaphore threads, Path file, FileChannel channel) {
-        this.threads = threads;
+    private ExclusiveFileLock(Semaphore threadLock, Path file, FileChannel channel) {
+        this.threadLock = threadLock;
         this.file = file;
         this.channel = channel;
     }
@@ -49,21 +49,21 @@ public final class ExclusiveFileLock implements AutoCloseable {
     }
 
     /// Waits up to two minutes for the lock, then does the work.
-    public static <T> T callLocked(Path file, LockedFunction<T> work) throws IOException {
+    public static <T> T callLocked(Path file, LockedFunction<T> function) throws IOException {
         try (var held = acquire(file)) {
-            return work.apply(held);
+            return function.apply(held);
         }
     }
 
     /// Waits up to two minutes for the lock, then does the work.
-    public static void runLocked(Path file, LockedAction errand) throws IOException {
+    public static void runLocked(Path file, LockedAction action) throws IOException {
         try (var held = acquire(file)) {
-            errand.run(held);
+            action.run(held);
         }
     }
 
     private static ExclusiveFileLock acquire(Path file) throws IOException {
-        var threads = THREADS.computeIfAbsent(file, _ -> new Semaphore(1));
+        var threads = THREAD_LOCKS.computeIfAbsent(file, _ -> new Semaphore(1));
         try {
             if (!threads.tryAcquire(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw timeoutFailure(file);
@@ -81,7 +81,7 @@ public final class ExclusiveFileLock implements AutoCloseable {
 
     /// Whether anybody holds the lock.
     public static boolean isHeld(Path file) throws IOException {
-        var threads = THREADS.computeIfAbsent(file, _ -> new Semaphore(1));
+        var threads = THREAD_LOCKS.computeIfAbsent(file, _ -> new Semaphore(1));
         if (!threads.tryAcquire()) {
             return true;
         }
@@ -100,17 +100,17 @@ public final class ExclusiveFileLock implements AutoCloseable {
 
     /// Deletes the file when the lock is released, because what it protected no longer exists.
     public void deleteOnClose() {
-        fileGoes = true;
+        deletesFileOnClose = true;
     }
 
     @Override
     public void close() throws IOException {
         try {
-            if (fileGoes) {
+            if (deletesFileOnClose) {
                 Files.deleteIfExists(file);
             }
         } finally {
-            release(threads, channel);
+            release(threadLock, channel);
         }
     }
 
@@ -171,13 +171,13 @@ public final class ExclusiveFileLock implements AutoCloseable {
         throw timeoutFailure(file);
     }
 
-    private static void release(Semaphore threads, @Nullable FileChannel channel) throws IOException {
+    private static void release(Semaphore threadLock, @Nullable FileChannel channel) throws IOException {
         try {
             if (channel != null) {
                 channel.close();
             }
         } finally {
-            threads.release();
+            threadLock.release();
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.Objects;
 
 /// Machine records in docker-machine's format (ConfigVersion 3), so that existing scripts can read them.
 public final class MachineConfigJson {
-    private static final long VERSION = 3;
+    private static final long CONFIG_VERSION = 3;
 
     private MachineConfigJson() {}
 
@@ -24,7 +24,7 @@ public final class MachineConfigJson {
     public static Map<String, Object> write(Machine machine, MachineStorage storage) {
         return object(
                 "ConfigVersion",
-                VERSION,
+                CONFIG_VERSION,
                 "Driver",
                 DriverConfigJson.write(machine, storage),
                 "DriverName",

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 
 /// The directory of machines, with one folder and record for each.
 public final class MachineStorage {
-    private static final Set<StandardOpenOption> WRITING =
+    private static final Set<StandardOpenOption> WRITE_OPTIONS =
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -104,7 +104,7 @@ public final class MachineStorage {
     /// Readers see either the old or the new text, even after a power loss.
     public static void writeAtomically(Path file, String text) throws IOException {
         var draft = file.resolveSibling(file.getFileName() + ".new");
-        try (var channel = FileChannel.open(draft, WRITING, OWNER_ONLY)) {
+        try (var channel = FileChannel.open(draft, WRITE_OPTIONS, OWNER_ONLY)) {
             var bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
             while (bytes.hasRemaining()) {
                 channel.write(bytes);

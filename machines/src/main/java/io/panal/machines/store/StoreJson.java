@@ -39,9 +39,9 @@ public final class StoreJson {
     }
 
     /// The fields of an object that was read, except those that are null.
-    static Map<String, Object> nonNullFields(Map<?, ?> read) {
+    static Map<String, Object> nonNullFields(Map<?, ?> parsedObject) {
         var object = new LinkedHashMap<String, Object>();
-        for (var field : read.entrySet()) {
+        for (var field : parsedObject.entrySet()) {
             if (field.getValue() != null) {
                 object.put(field.getKey().toString(), field.getValue());
             }

@@ -14,7 +14,7 @@ import javax.net.ssl.SSLContext;
 /// Uses HTTP/1.0 with one request for each connection, so the answer ends with the connection. Loading the JDK's
 /// HTTP client takes longer than starting a machine.
 public final class DaemonProbe {
-    private static final int LONGEST_RESPONSE = 1 << 20;
+    private static final int RESPONSE_BYTES_MAX = 1 << 20;
 
     private final SSLContext context;
 
@@ -41,7 +41,7 @@ public final class DaemonProbe {
                 var request = "GET %s HTTP/1.0\r\nHost: %s\r\nConnection: close\r\n\r\n".formatted(path, host);
                 socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
                 socket.getOutputStream().flush();
-                var response = socket.getInputStream().readNBytes(LONGEST_RESPONSE);
+                var response = socket.getInputStream().readNBytes(RESPONSE_BYTES_MAX);
                 return parseBody(new String(response, StandardCharsets.UTF_8));
             }
         }

@@ -58,17 +58,17 @@ public final class MachineCa {
             if (!Files.exists(directory.resolve("ca.pem"))) {
                 createCa(directory);
             }
-            var authority = new MachineCa(
+            var ca = new MachineCa(
                     directory,
                     Pem.certificates(directory.resolve("ca.pem")).getFirst(),
                     Pem.key(Files.readString(directory.resolve("ca-key.pem"))));
             if (!Files.exists(directory.resolve("cert.pem"))) {
-                authority.issue(
+                ca.issue(
                         new CertificateRequest("client", KeyPurposeId.id_kp_clientAuth, Optional.empty()),
                         directory.resolve("cert.pem"),
                         directory.resolve("key.pem"));
             }
-            return authority;
+            return ca;
         } catch (GeneralSecurityException | OperatorCreationException broken) {
             throw new IOException(
                     "the certificates in %s cannot be used: %s".formatted(directory, broken.getMessage()), broken);

@@ -13,11 +13,11 @@ import javax.net.ssl.SSLServerSocketFactory;
 /// Answers on the loopback like an engine, with a machine's certificates.
 public final class RehearsalServer implements AutoCloseable {
     private final SSLServerSocket socket;
-    private final ConnectionHandler conversation;
+    private final ConnectionHandler handler;
 
-    private RehearsalServer(SSLServerSocket socket, ConnectionHandler conversation) {
+    private RehearsalServer(SSLServerSocket socket, ConnectionHandler handler) {
         this.socket = socket;
-        this.conversation = conversation;
+        this.handler = handler;
     }
 
     /// Handles a connection until it ends.
@@ -37,12 +37,12 @@ public final class RehearsalServer implements AutoCloseable {
     }
 
     /// @param certificates a directory written by [MachineCa#issueServerCertificate]
-    public static RehearsalServer start(Path certificates, ConnectionHandler conversation) throws IOException {
+    public static RehearsalServer start(Path certificates, ConnectionHandler handler) throws IOException {
         SSLServerSocketFactory factory = MachineCa.tlsContext(certificates, "server.pem", "server-key.pem")
                 .getServerSocketFactory();
         var socket = (SSLServerSocket) factory.createServerSocket(0, 1, InetAddress.getLoopbackAddress());
         socket.setNeedClientAuth(true);
-        var server = new RehearsalServer(socket, conversation);
+        var server = new RehearsalServer(socket, handler);
         Thread.ofPlatform().daemon().start(server::serveOneConnection);
         return server;
     }
@@ -54,7 +54,7 @@ public final class RehearsalServer implements AutoCloseable {
 
     private void serveOneConnection() {
         try (var client = socket.accept()) {
-            conversation.handle(client.getInputStream(), client.getOutputStream());
+            handler.handle(client.getInputStream(), client.getOutputStream());
         } catch (IOException refused) {
             // The client reports the error.
             return;

@@ -14,23 +14,23 @@ import java.util.function.Consumer;
 /// It has no boot loader. The hypervisor starts its kernel with a command line that contains the machine's
 /// settings.
 public record BaseImage(Path directory) {
-    private static final Path USUAL = Path.of("/var/cache/panal/machines/debian-12");
+    private static final Path DEFAULT_DIRECTORY = Path.of("/var/cache/panal/machines/debian-12");
 
     static BaseImage inDefaultDirectory() {
-        return new BaseImage(USUAL);
+        return new BaseImage(DEFAULT_DIRECTORY);
     }
 
     /// Creates the disk unless it exists.
     ///
     /// @param steps gets a line before a step that takes minutes
     public static BaseImage ensureCreated(Consumer<String> steps) throws IOException {
-        var image = new BaseImage(USUAL);
-        Files.createDirectories(USUAL);
-        ExclusiveFileLock.runLocked(USUAL.resolve("lock"), _ -> {
+        var image = new BaseImage(DEFAULT_DIRECTORY);
+        Files.createDirectories(DEFAULT_DIRECTORY);
+        ExclusiveFileLock.runLocked(DEFAULT_DIRECTORY.resolve("lock"), _ -> {
             if (!Files.exists(image.disk())) {
                 steps.accept("Creating a disk with Debian 12 in %s. This takes some minutes, but only once..."
-                        .formatted(USUAL));
-                HostCommand.script("the disk cannot be created", List.of("/bin/sh", "-s", USUAL.toString()), loadBuildScript());
+                        .formatted(DEFAULT_DIRECTORY));
+                HostCommand.script("the disk cannot be created", List.of("/bin/sh", "-s", DEFAULT_DIRECTORY.toString()), loadBuildScript());
             }
         });
         return image;

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 
 /// The serial output of virtual machines' kernels.
 final class Consoles {
-    private static final int LINES = 10;
-    private static final int LONGEST_TAIL_BYTES = 64 << 10;
+    private static final int TAIL_LINES = 10;
+    private static final int TAIL_BYTES_MAX = 64 << 10;
 
     private Consoles() {}
 
@@ -19,12 +19,12 @@ final class Consoles {
         }
         try (var in = Files.newInputStream(log)) {
             // The machine decides how long its log is.
-            in.skipNBytes(Math.max(0, Files.size(log) - LONGEST_TAIL_BYTES));
-            var lines = new String(in.readNBytes(LONGEST_TAIL_BYTES), StandardCharsets.ISO_8859_1)
+            in.skipNBytes(Math.max(0, Files.size(log) - TAIL_BYTES_MAX));
+            var lines = new String(in.readNBytes(TAIL_BYTES_MAX), StandardCharsets.ISO_8859_1)
                     .lines()
                     .filter(line -> !line.isBlank())
                     .toList();
-            return "  " + String.join("\n  ", lines.subList(Math.max(0, lines.size() - LINES), lines.size()));
+            return "  " + String.join("\n  ", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
         }
     }
 }

@@ -21,7 +21,7 @@ import java.util.Optional;
 public record MachineIdentity(Machine machine, MachineFolder folder, MachineSubnet subnet) {
     /// The key with which this host logs in to the machine as root.
     public SshLogin login() {
-        return new SshLogin(SshLogin.ROOT, SshLogin.USUAL_PORT, privateKeyFile().toString());
+        return new SshLogin(SshLogin.ROOT, SshLogin.DEFAULT_PORT, privateKeyFile().toString());
     }
 
     private Path privateKeyFile() {

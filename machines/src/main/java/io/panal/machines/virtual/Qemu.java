@@ -45,9 +45,9 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
     /// The disk contains only the differences from the one on which it is based.
     @Override
     public void create(Consumer<String> steps) throws IOException {
-        var isOwn = driver.image().isEmpty();
-        var base = isOwn ? BaseImage.ensureCreated(steps).disk() : Path.of(driver.image());
-        var made = HostCommand.run(
+        var usesBaseImage = driver.image().isEmpty();
+        var base = usesBaseImage ? BaseImage.ensureCreated(steps).disk() : Path.of(driver.image());
+        var result = HostCommand.run(
                 List.of(
                         "qemu-img",
                         "create",
@@ -55,15 +55,15 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
                         "-f",
                         "qcow2",
                         "-F",
-                        isOwn ? "raw" : formatOf(base),
+                        usesBaseImage ? "raw" : formatOf(base),
                         "-b",
                         base.toString(),
                         process().disk().toString(),
                         Long.toString(driver.diskBytes())),
                 "");
-        if (made.status() != 0) {
+        if (result.status() != 0) {
             throw new MachineFailure(
-                    "the disk cannot be created: " + made.errors().strip());
+                    "the disk cannot be created: " + result.errors().strip());
         }
         if (!isKvmAvailable()) {
             steps.accept("This host has no KVM: the machine's CPU is emulated, so it takes minutes to start.");
@@ -71,14 +71,14 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
     }
 
     private static String formatOf(Path disk) throws IOException {
-        var told = HostCommand.run(List.of("qemu-img", "info", disk.toString()), "");
-        return told.output()
+        var result = HostCommand.run(List.of("qemu-img", "info", disk.toString()), "");
+        return result.output()
                 .lines()
                 .filter(line -> line.startsWith("file format: "))
                 .map(line -> line.substring("file format: ".length()))
                 .findFirst()
                 .orElseThrow(() -> new MachineFailure("%s is not a disk image: %s"
-                        .formatted(disk, told.errors().strip())));
+                        .formatted(disk, result.errors().strip())));
     }
 
     @Override
@@ -90,27 +90,27 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
     @Override
     public void start() throws IOException {
         ExclusiveFileLock.runLocked(networkLockFile, _ -> LocalHost.ensureNetwork(site, driver.subnet()));
-        var plug = folder().path().resolve("plug");
+        var ifupScript = folder().path().resolve("plug");
         MachineStorage.writeAtomically(
-                plug,
+                ifupScript,
                 "#!/bin/sh\nexec ip link set dev \"$1\" master %s up\n"
                         .formatted(LocalHost.bridge(site, driver.subnet())));
-        Files.setPosixFilePermissions(plug, PosixFilePermissions.fromString("rwx------"));
-        var started = HostCommand.run(command(plug, isKvmAvailable()), "");
+        Files.setPosixFilePermissions(ifupScript, PosixFilePermissions.fromString("rwx------"));
+        var started = HostCommand.run(command(ifupScript, isKvmAvailable()), "");
         if (started.status() != 0) {
             throw new MachineFailure(
                     "the virtual machine cannot be started: " + started.errors().strip());
         }
     }
 
-    List<String> command(Path plug, boolean isHelped) throws IOException {
+    List<String> command(Path ifupScript, boolean usesKvm) throws IOException {
         var machine = identity.machine();
         var command = new ArrayList<>(
                 List.of("qemu-system-x86_64", "-name", machine.name().text()));
         command.addAll(List.of("-machine", "q35", "-nodefaults", "-display", "none"));
         // The emulated processor is the oldest on which Debian's programs and Java run well.
         command.addAll(
-                isHelped
+                usesKvm
                         ? List.of("-accel", "kvm", "-cpu", "host")
                         : List.of("-accel", "tcg,thread=multi", "-cpu", "Westmere"));
         command.addAll(List.of("-smp", Long.toString(driver.cores()), "-m", driver.memoryMegabytes() + "M"));
@@ -118,7 +118,7 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
                 "-drive", "file=%s,if=virtio,discard=unmap".formatted(process().disk())));
         command.addAll(List.of(
                 "-netdev",
-                "tap,id=net,ifname=%s,script=%s,downscript=no".formatted(LocalHost.hostVethName(machine), plug),
+                "tap,id=net,ifname=%s,script=%s,downscript=no".formatted(LocalHost.hostVethName(machine), ifupScript),
                 "-device",
                 "virtio-net-pci,netdev=net,mac=" + machine.address().macAddress()));
         command.addAll(List.of("-device", "virtio-rng-pci", "-serial", "file:" + consoleLogFile()));

@@ -25,9 +25,9 @@ public record QemuProcess(MachineFolder folder) {
     /// Another process may have the stored id by now, so its command line must contain the machine's disk.
     Optional<ProcessHandle> find() throws IOException {
         try {
-            var number = Files.readString(pidFile()).strip();
-            var words = Files.readString(Path.of("/proc", number.isEmpty() ? "none" : number, "cmdline"));
-            return words.contains(disk().toString()) ? ProcessHandle.of(Long.parseLong(number)) : Optional.empty();
+            var pid = Files.readString(pidFile()).strip();
+            var commandLine = Files.readString(Path.of("/proc", pid.isEmpty() ? "none" : pid, "cmdline"));
+            return commandLine.contains(disk().toString()) ? ProcessHandle.of(Long.parseLong(pid)) : Optional.empty();
         } catch (NoSuchFileException gone) {
             return Optional.empty();
         }

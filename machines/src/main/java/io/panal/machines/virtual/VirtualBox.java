@@ -130,8 +130,8 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
 
     @Override
     public boolean isRunning() throws IOException {
-        var told = HostCommand.run(List.of(program, "showvminfo", name(), "--machinereadable"), "");
-        return told.output().lines().anyMatch("VMState=\"running\""::equals);
+        var result = HostCommand.run(List.of(program, "showvminfo", name(), "--machinereadable"), "");
+        return result.output().lines().anyMatch("VMState=\"running\""::equals);
     }
 
     @Override

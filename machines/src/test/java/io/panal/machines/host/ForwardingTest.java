@@ -10,28 +10,28 @@ import org.junit.jupiter.api.Test;
 /// Runs each script with its own network namespace and its own `/run`.
 @RequiresRoot
 class ForwardingTest {
-    private static final String SETTING = "cat /proc/sys/net/ipv4/ip_forward\n";
+    private static final String PRINT_SETTING = "cat /proc/sys/net/ipv4/ip_forward\n";
 
     @Test
     void theOriginalSettingIsRestoredWithTheLastNetwork() throws IOException {
-        assertThat(run(disableScript() + enableScript() + SETTING + enableScript() + restoreScript() + SETTING + "ls /run"))
+        assertThat(run(disableScript() + enableScript() + PRINT_SETTING + enableScript() + restoreScript() + PRINT_SETTING + "ls /run"))
                 .containsExactly("1", "0");
-        assertThat(run("echo 1 >/proc/sys/net/ipv4/ip_forward\n" + enableScript() + restoreScript() + SETTING))
+        assertThat(run("echo 1 >/proc/sys/net/ipv4/ip_forward\n" + enableScript() + restoreScript() + PRINT_SETTING))
                 .as("it was on already")
                 .containsExactly("1");
     }
 
     @Test
     void forwardingStaysOnWhileOtherSoftwareMayNeedIt() throws IOException {
-        assertThat(run(disableScript() + enableScript() + "ip link add other type bridge\n" + restoreScript() + SETTING + "ip link delete other\n"
-                        + restoreScript() + SETTING))
+        assertThat(run(disableScript() + enableScript() + "ip link add other type bridge\n" + restoreScript() + PRINT_SETTING + "ip link delete other\n"
+                        + restoreScript() + PRINT_SETTING))
                 .as("another bridge, and without it")
                 .containsExactly("1", "0");
-        assertThat(run(disableScript() + enableScript() + "ip link add some type veth peer name else\n" + restoreScript() + SETTING))
+        assertThat(run(disableScript() + enableScript() + "ip link add some type veth peer name else\n" + restoreScript() + PRINT_SETTING))
                 .as("another's cable")
                 .containsExactly("1");
         assertThat(run(disableScript() + enableScript() + "ip link add panalc0a84264 type veth peer name panalc0a84265\n" + restoreScript()
-                        + SETTING))
+                        + PRINT_SETTING))
                 .as("machines' cables that the kernel has not taken away yet")
                 .containsExactly("0");
     }
@@ -44,7 +44,7 @@ class ForwardingTest {
                         ip link set panalc0a84265 up
                         ip address add 192.0.2.2/24 dev eth0
                         ip route add default via 192.0.2.1
-                        """ + restoreScript() + SETTING)).containsExactly("0");
+                        """ + restoreScript() + PRINT_SETTING)).containsExactly("0");
     }
 
     private static String disableScript() {

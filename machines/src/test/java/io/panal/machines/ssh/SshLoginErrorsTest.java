@@ -25,18 +25,18 @@ class SshLoginErrorsTest {
             Host key verification failed.                                             | ssh-keygen -f /storage/known_hosts -R '10.0.0.5'
             Load key "/k": error in libcrypto                                         | ssh cannot log in to 10.0.0.5: Load key
             """)
-    void anSshErrorIsExplainedWithARemedy(String said, String advice) throws Exception {
-        assertThat(new SshLoginErrors(ssh(22)).explain(said)).contains(advice);
+    void anSshErrorIsExplainedWithARemedy(String sshOutput, String remedy) throws Exception {
+        assertThat(new SshLoginErrors(ssh(22)).explain(sshOutput)).contains(remedy);
     }
 
     @Test
     void theRemedyForAChangedHostKeyNamesTheRightKnownHostsFile() throws Exception {
-        var said = """
+        var sshOutput = """
                 @    WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED!     @
                 Offending ED25519 key in /root/.ssh/known_hosts:3
                 Host key for [10.0.0.5]:2222 has changed and you have requested strict checking.
                 Host key verification failed.""";
-        assertThat(new SshLoginErrors(ssh(2222)).explain(said))
+        assertThat(new SshLoginErrors(ssh(2222)).explain(sshOutput))
                 .endsWith("ssh-keygen -f /root/.ssh/known_hosts -R '[10.0.0.5]:2222'");
     }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Checks the calls of VBoxManage and their order. A replacement records them and prints VBoxManage's answers.
 class VirtualBoxTest {
-    private static final String STAND_IN = """
+    private static final String FAKE_VBOXMANAGE = """
             #!/bin/sh
             cd "$(dirname "$0")"
             echo "$*" >>calls
@@ -35,22 +35,22 @@ class VirtualBoxTest {
             """;
 
     @TempDir
-    Path place;
+    Path directory;
 
     private VirtualBox box;
 
     @BeforeEach
     void installFakeVboxManage() throws IOException {
-        var program = Files.writeString(place.resolve("VBoxManage"), STAND_IN);
+        var program = Files.writeString(directory.resolve("VBoxManage"), FAKE_VBOXMANAGE);
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-        var planned = VirtualMachineFixture.create(place, Hypervisor.VIRTUALBOX, "");
+        var planned = VirtualMachineFixture.create(directory, Hypervisor.VIRTUALBOX, "");
         box = new VirtualBox(planned.site(), planned.driver(), planned.identity(), program.toString());
     }
 
     private String drainCalls() throws IOException {
-        var calls = Files.readString(place.resolve("calls"));
-        Files.delete(place.resolve("calls"));
-        return calls.replace(place.resolve("machines/vm-1").toString(), "VM");
+        var calls = Files.readString(directory.resolve("calls"));
+        Files.delete(directory.resolve("calls"));
+        return calls.replace(directory.resolve("machines/vm-1").toString(), "VM");
     }
 
     @Test
@@ -80,7 +80,7 @@ class VirtualBoxTest {
         box.start();
         assertThat(box.isRunning()).isTrue();
         assertThat(box.awaitShutdown(Duration.ZERO)).isFalse();
-        Files.createDirectories(place.resolve("machines/vm-1/virtualbox"));
+        Files.createDirectories(directory.resolve("machines/vm-1/virtualbox"));
         drainCalls();
         box.delete();
         assertThat(drainCalls()).isEqualTo("""
@@ -89,12 +89,12 @@ class VirtualBoxTest {
                 showvminfo vm-1 --machinereadable
                 unregistervm vm-1 --delete
                 """);
-        assertThat(place.resolve("registered")).doesNotExist();
+        assertThat(directory.resolve("registered")).doesNotExist();
     }
 
     @Test
     void aNetworkThatVirtualBoxDeniesIsReportedWithARemedy() throws Exception {
-        Files.createFile(place.resolve("strict"));
+        Files.createFile(directory.resolve("strict"));
         assertThatThrownBy(() -> box.register(Path.of("/disk.img")))
                 .hasMessageContaining("E_ACCESSDENIED")
                 .hasMessageEndingWith("echo '* 10.231.30.0/24' >>/etc/vbox/networks.conf");

@@ -24,7 +24,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /// What a manager remembers of where logs are kept, so that it need not ask all nodes. None of it is stored: it
 /// sees tasks go, and asks each node once about the time before its last snapshot.
 public final class LogHolders {
-    private static final int SHOWN_MAX = 2 * LogRetention.LOGS_MAX;
+    private static final int SERVED_TASKS_MAX = 2 * LogRetention.LOGS_MAX;
     private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
 
     /// A removed task whose lines a client has got.
@@ -36,13 +36,13 @@ public final class LogHolders {
 
     /// True if this manager has seen the task itself, and false if only the node says so.
     private final Map<Id<Service>, Map<Id<Node>, Boolean>> holders = new HashMap<>();
-    private final Set<Id<Node>> surveyed = new HashSet<>();
-    private final Map<Id<Node>, Deadline> silent = new HashMap<>();
-    private final SequencedMap<String, ServedTask> shown = new LinkedHashMap<>();
-    private final Set<Id<Service>> older = new HashSet<>();
+    private final Set<Id<Node>> surveyedNodes = new HashSet<>();
+    private final Map<Id<Node>, Deadline> retryDeadlines = new HashMap<>();
+    private final SequencedMap<String, ServedTask> servedTasks = new LinkedHashMap<>();
+    private final Set<Id<Service>> servicesFromSnapshot = new HashSet<>();
 
     /// Requests share one survey.
-    final ReentrantLock surveying = new ReentrantLock();
+    final ReentrantLock surveyLock = new ReentrantLock();
 
     public synchronized void onBatchApplied(View before, Batch batch) {
         for (Change change : batch.changes()) {
@@ -58,17 +58,17 @@ public final class LogHolders {
         for (Change change : batch.changes()) {
             if (change instanceof Change.Delete(String kind, String id) && kind.equals(Kind.SERVICE.name())) {
                 holders.remove(new Id<Service>(id));
-                older.remove(new Id<Service>(id));
+                servicesFromSnapshot.remove(new Id<Service>(id));
             }
         }
     }
 
     /// A snapshot does not say which tasks have gone before it.
     public synchronized void onSnapshotRestored(View view) {
-        surveyed.clear();
-        older.clear();
-        view.services().all().forEach(service -> older.add(service.id()));
-        holders.keySet().retainAll(older);
+        surveyedNodes.clear();
+        servicesFromSnapshot.clear();
+        view.services().all().forEach(service -> servicesFromSnapshot.add(service.id()));
+        holders.keySet().retainAll(servicesFromSnapshot);
     }
 
     private Map<Id<Node>, Boolean> nodes(Id<Service> service) {
@@ -80,36 +80,36 @@ public final class LogHolders {
     }
 
     synchronized boolean predatesSnapshot(Id<Service> service) {
-        return older.contains(service);
+        return servicesFromSnapshot.contains(service);
     }
 
     synchronized boolean needsSurvey(Id<Node> node) {
-        Deadline retry = silent.get(node);
-        return !surveyed.contains(node) && (retry == null || retry.isOver());
+        Deadline retry = retryDeadlines.get(node);
+        return !surveyedNodes.contains(node) && (retry == null || retry.isOver());
     }
 
     synchronized void recordSurvey(Id<Node> node, List<KeptTask> examples) {
-        surveyed.add(node);
+        surveyedNodes.add(node);
         examples.stream()
                 .map(KeptTask::service)
-                .filter(older::contains)
+                .filter(servicesFromSnapshot::contains)
                 .forEach(service -> nodes(service).putIfAbsent(node, false));
     }
 
     synchronized void recordSurveyTimeout(Id<Node> node) {
-        silent.put(node, Deadline.after(RETRY_DELAY));
+        retryDeadlines.put(node, Deadline.after(RETRY_DELAY));
     }
 
     synchronized void recordServedTask(ServedTask task) {
-        shown.putLast(task.task().id().value(), task);
-        if (shown.size() > SHOWN_MAX) {
-            shown.pollFirstEntry();
+        servedTasks.putLast(task.task().id().value(), task);
+        if (servedTasks.size() > SERVED_TASKS_MAX) {
+            servedTasks.pollFirstEntry();
         }
     }
 
     /// Docker's client inspects the task of each line, and fails if there is none.
     public synchronized Optional<ServedTask> findServedTask(String task, View view) {
-        return Optional.ofNullable(shown.get(task))
+        return Optional.ofNullable(servedTasks.get(task))
                 .filter(found -> view.tasks().find(found.task().id()).isEmpty());
     }
 }

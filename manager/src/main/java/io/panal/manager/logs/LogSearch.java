@@ -40,10 +40,10 @@ import java.util.stream.Stream;
 /// Finds and reads kept logs for a manager. Nodes may be dead, slow or hostile.
 public record LogSearch(LogHolders holders, Link link) {
     private static final System.Logger LOG = System.getLogger(LogSearch.class.getName());
-    private static final int NODES_AT_ONCE = 100;
+    private static final int CONCURRENT_NODES_MAX = 100;
     private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
-    private static final LogReceiver NOBODY = (_, _, _) -> {};
+    private static final LogReceiver DISCARDING_RECEIVER = (_, _, _) -> {};
 
     /// The way to a node's `KeptLogs`.
     public interface Link {
@@ -59,7 +59,7 @@ public record LogSearch(LogHolders holders, Link link) {
     /// A node that was drained before it went down is off on purpose.
     public List<Holder> findHolders(Id<Service> service, View view) throws InterruptedException {
         if (holders.predatesSnapshot(service)) {
-            try (var _ = HeldLock.lockInterruptibly(holders.surveying)) {
+            try (var _ = HeldLock.lockInterruptibly(holders.surveyLock)) {
                 survey(liveNodes(view).filter(holders::needsSurvey).toList(), List.of(), holders::recordSurvey);
             }
         }
@@ -95,11 +95,11 @@ public record LogSearch(LogHolders holders, Link link) {
         return view.nodes().all().stream().filter(node -> !node.isDown()).map(Node::id);
     }
 
-    private void survey(List<Id<Node>> nodes, List<String> names, BiConsumer<Id<Node>, List<KeptTask>> answered)
+    private void survey(List<Id<Node>> nodes, List<String> names, BiConsumer<Id<Node>, List<KeptTask>> onResponse)
             throws InterruptedException {
         var query = new KeptQuery(names, List.of(), Optional.empty());
-        for (int from = 0; from < nodes.size(); from += NODES_AT_ONCE) {
-            List<Id<Node>> group = nodes.subList(from, Math.min(nodes.size(), from + NODES_AT_ONCE));
+        for (int from = 0; from < nodes.size(); from += CONCURRENT_NODES_MAX) {
+            List<Id<Node>> group = nodes.subList(from, Math.min(nodes.size(), from + CONCURRENT_NODES_MAX));
             try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
                 List<Future<List<KeptTask>>> responses = scope.invokeAll(
                         group.stream()
@@ -109,7 +109,7 @@ public record LogSearch(LogHolders holders, Link link) {
                         TimeUnit.MILLISECONDS);
                 for (int i = 0; i < group.size(); i++) {
                     if (responses.get(i).state() == Future.State.SUCCESS) {
-                        answered.accept(group.get(i), responses.get(i).resultNow());
+                        onResponse.accept(group.get(i), responses.get(i).resultNow());
                     } else if (responses.get(i).isCancelled()) {
                         holders.recordSurveyTimeout(group.get(i));
                     }
@@ -122,7 +122,7 @@ public record LogSearch(LogHolders holders, Link link) {
         List<KeptTask> tasks = new ArrayList<>();
         link.query(node, query, new TaskDemultiplexer(task -> {
             tasks.add(task);
-            return NOBODY;
+            return DISCARDING_RECEIVER;
         }));
         return tasks;
     }
@@ -157,20 +157,20 @@ public record LogSearch(LogHolders holders, Link link) {
         var query = new KeptQuery(holder.ids(), listed, Optional.of(lines));
         var receiver = new TaskDemultiplexer(task -> {
             if (!query.selects(task) || isListed(task.id(), view) || !task.isVisible(output.user(), view)) {
-                return NOBODY;
+                return DISCARDING_RECEIVER;
             }
             holders.recordServedTask(new LogHolders.ServedTask(task, holder.node()));
             return output.receivers().apply(LogPlan.origin(holder.node(), task.service(), task.id()));
         });
         var reading = new FutureTask<>(() -> {
             link.query(holder.node(), query, receiver);
-            receiver.isPassing = true;
+            receiver.isWritingToClient = true;
             output.receivers().apply(Map.of()).flushLines();
             return true;
         });
         Thread thread = Thread.ofVirtual().name("kept-log").start(reading);
         try {
-            while (!thread.join(SILENCE_TIMEOUT) && (receiver.isPassing || receiver.wasHeard.getAndSet(false))) {}
+            while (!thread.join(SILENCE_TIMEOUT) && (receiver.isWritingToClient || receiver.hasProgressed.getAndSet(false))) {}
         } finally {
             reading.cancel(true);
         }
@@ -195,12 +195,12 @@ public record LogSearch(LogHolders holders, Link link) {
 
     /// Passes lines to the receiver of the task that was named last.
     private static final class TaskDemultiplexer implements LogReceiver {
-        final AtomicBoolean wasHeard = new AtomicBoolean();
+        final AtomicBoolean hasProgressed = new AtomicBoolean();
         /// A slow client is no silent node.
-        volatile boolean isPassing;
+        volatile boolean isWritingToClient;
 
         private final Function<KeptTask, LogReceiver> receivers;
-        private LogReceiver current = NOBODY;
+        private LogReceiver current = DISCARDING_RECEIVER;
         private int tasks;
 
         TaskDemultiplexer(Function<KeptTask, LogReceiver> receivers) {
@@ -213,7 +213,7 @@ public record LogSearch(LogHolders holders, Link link) {
                 throw new IOException("the node names more tasks than it may keep");
             }
             current = receivers.apply(task);
-            wasHeard.set(true);
+            hasProgressed.set(true);
         }
 
         @Override
@@ -223,10 +223,10 @@ public record LogSearch(LogHolders holders, Link link) {
 
         @Override
         public void onLine(LogStream stream, Instant time, ByteBuffer text) throws IOException {
-            isPassing = true;
+            isWritingToClient = true;
             current.onLine(stream, time, text);
-            wasHeard.set(true);
-            isPassing = false;
+            hasProgressed.set(true);
+            isWritingToClient = false;
         }
     }
 }

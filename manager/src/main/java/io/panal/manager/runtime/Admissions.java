@@ -95,12 +95,12 @@ final class Admissions implements Enrollment {
         } catch (Codec.Malformed malformed) {
             return new Verdict.Refused("cannot read the node's description: " + malformed.getMessage());
         }
-        if (arrival.filter(said -> !ManagerRuntime.isValidNodeAddress(said.address())).isPresent()) {
+        if (arrival.filter(description -> !ManagerRuntime.isValidNodeAddress(description.address())).isPresent()) {
             return new Verdict.Refused("the node's address is not an IP address");
         }
         int dataPathPort = cluster.get().addressing().dataPathPort();
         Optional<Node.UsedPort> taken = arrival.stream()
-                .flatMap(said -> said.udpPorts().stream())
+                .flatMap(description -> description.udpPorts().stream())
                 .filter(port -> port.number() == dataPathPort)
                 .findFirst();
         if (taken.isPresent()) {
@@ -117,7 +117,7 @@ final class Admissions implements Enrollment {
     }
 
     /// The token never changes the node's role, and a worker's token never brings a manager's certificate.
-    private Verdict readmit(Applicant applicant, NodeRole ofToken, Cluster cluster) {
+    private Verdict readmit(Applicant applicant, NodeRole tokenRole, Cluster cluster) {
         Optional<Node> node = applicant
                 .previousName(roots())
                 .filter(name -> name.clusterId().equals(cluster.id().value()))
@@ -126,26 +126,26 @@ final class Admissions implements Enrollment {
             return new Verdict.Refused(
                     "the swarm does not know this node any more: run \"docker swarm leave --force\" here, and join as a new node");
         }
-        return node.get().actsAsManager() && ofToken != NodeRole.MANAGER
+        return node.get().actsAsManager() && tokenRole != NodeRole.MANAGER
                 ? new Verdict.Refused("this node is a manager: use the token of \"docker swarm join-token manager\"")
                 : certifyExistingNode(node.get(), cluster);
     }
 
     private static Optional<Node.JoinInfo> parseArrival(Applicant applicant) {
         return Optional.of(applicant.arrival())
-                .filter(said -> !said.isEmpty())
-                .map(said -> Codec.JSON.read(said.getBytes(StandardCharsets.UTF_8), Node.JoinInfo.class));
+                .filter(json -> !json.isEmpty())
+                .map(json -> Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), Node.JoinInfo.class));
     }
 
     private static Optional<NodeRole> roleOfToken(String token, Cluster.JoinTokens tokens) {
-        Optional<JoinToken> shown = JoinToken.parse(token);
-        if (shown.isEmpty()) {
+        Optional<JoinToken> presented = JoinToken.parse(token);
+        if (presented.isEmpty()) {
             return Optional.empty();
         }
         boolean isManager =
-                JoinToken.parse(tokens.manager()).filter(shown.get()::sameAs).isPresent();
+                JoinToken.parse(tokens.manager()).filter(presented.get()::sameAs).isPresent();
         boolean isWorker =
-                JoinToken.parse(tokens.worker()).filter(shown.get()::sameAs).isPresent();
+                JoinToken.parse(tokens.worker()).filter(presented.get()::sameAs).isPresent();
         return isManager ? Optional.of(NodeRole.MANAGER) : isWorker ? Optional.of(NodeRole.WORKER) : Optional.empty();
     }
 

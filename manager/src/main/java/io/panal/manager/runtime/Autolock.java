@@ -21,7 +21,7 @@ import java.util.concurrent.Semaphore;
 public final class Autolock implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Autolock.class.getName());
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final ManagerRole manager;
     private final CertificateFiles files;
@@ -56,10 +56,10 @@ public final class Autolock implements AutoCloseable {
                 int _ = changes.drainPermits();
                 // A restarted manager replays its log from the beginning and would see former unlock keys.
                 while (!manager.catchUp(TIMEOUT)) {
-                    Thread.sleep(PAUSE);
+                    Thread.sleep(RETRY_DELAY);
                 }
                 if (!applyUnlockKey()) {
-                    Thread.sleep(PAUSE);
+                    Thread.sleep(RETRY_DELAY);
                     changes.release();
                 }
             }

@@ -44,7 +44,7 @@ final class Backpressure {
     }
 
     /// Waits for room, and returns false if the session is closed or degraded instead.
-    boolean await(NodeSession session, Capacity room) throws InterruptedException {
+    boolean await(NodeSession session, Capacity capacity) throws InterruptedException {
         if (isDegraded(session)) {
             return false;
         }
@@ -53,10 +53,10 @@ final class Backpressure {
                 ? deadlines
                         .computeIfAbsent(session, _ -> Deadline.after(LEASE_HOLDER_TIMEOUT))
                         .remaining()
-                : ManagerRuntime.ROOM_TIMEOUT;
+                : ManagerRuntime.MAILBOX_TIMEOUT;
         liveness.onBlocked(nodeOf(session));
         try {
-            if (room.tryAcquire(timeout)) {
+            if (capacity.tryAcquire(timeout)) {
                 return true;
             }
         } finally {

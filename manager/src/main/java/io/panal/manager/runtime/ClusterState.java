@@ -35,12 +35,12 @@ public final class ClusterState implements ReplicatedState {
     static final int PART_BYTES = 1 << 20;
 
     /// The first byte of such an entry. That of a batch is the colon of Smile's header.
-    private static final byte PART = 'p';
-    private static final byte LAST_PART = 'l';
+    private static final byte PART_MARKER = 'p';
+    private static final byte LAST_PART_MARKER = 'l';
 
     private final List<InputStream> parts = new ArrayList<>();
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
-    private final ChangeSignal advanced = new ChangeSignal();
+    private final ChangeSignal viewChanged = new ChangeSignal();
     private final LogHolders logHolders = new LogHolders();
     private volatile View view = View.EMPTY;
     private volatile Optional<Proposed> proposed = Optional.empty();
@@ -78,9 +78,9 @@ public final class ClusterState implements ReplicatedState {
     /// @return whether the view has fulfilled the condition in time
     boolean await(Predicate<View> condition, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
-        long seen = advanced.count();
-        while (!condition.test(view) && advanced.await(seen, deadline.remaining())) {
-            seen = advanced.count();
+        long seen = viewChanged.count();
+        while (!condition.test(view) && viewChanged.await(seen, deadline.remaining())) {
+            seen = viewChanged.count();
         }
         return condition.test(view);
     }
@@ -100,14 +100,14 @@ public final class ClusterState implements ReplicatedState {
     static byte[] partOf(byte[] whole, int from) {
         int length = Math.min(PART_BYTES, whole.length - from);
         return ByteBuffer.allocate(1 + length)
-                .put(from + length == whole.length ? LAST_PART : PART)
+                .put(from + length == whole.length ? LAST_PART_MARKER : PART_MARKER)
                 .put(whole, from, length)
                 .array();
     }
 
     private void applyPart(long index, byte[] entry) {
         parts.add(new ByteArrayInputStream(entry, 1, entry.length - 1));
-        if (entry[0] == LAST_PART) {
+        if (entry[0] == LAST_PART_MARKER) {
             try {
                 restore(new SequenceInputStream(Collections.enumeration(List.copyOf(parts))), index);
             } catch (IOException impossible) {
@@ -118,7 +118,7 @@ public final class ClusterState implements ReplicatedState {
 
     @Override
     public void apply(long term, long index, byte[] entry) {
-        if (entry[0] == PART || entry[0] == LAST_PART) {
+        if (entry[0] == PART_MARKER || entry[0] == LAST_PART_MARKER) {
             applyPart(index, entry);
             return;
         }
@@ -169,6 +169,6 @@ public final class ClusterState implements ReplicatedState {
 
     private void publishView(View next) {
         view = next;
-        advanced.signal();
+        viewChanged.signal();
     }
 }

@@ -17,7 +17,7 @@ public interface HealthLink {
     /// The leader does not know this node.
     default void onNodeRemoved() {}
 
-    default void onSurroundingsChanged(Surroundings around) {}
+    default void onSurroundingsChanged(Surroundings surroundings) {}
 
     default void onManagerStarted(ManagerRole role) {}
 }

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 /// connections alone.
 final class HostLiveness implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HostLiveness.class.getName());
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     /// Longer than two unanswered TCP probes.
     private static final Duration SILENCE_LIMIT = Duration.ofMillis(2_500);
     private static final Duration ECHO_WAIT = Duration.ofMillis(250);
@@ -65,7 +65,7 @@ final class HostLiveness implements AutoCloseable {
                 } else if (isAnySilent(peers(sockets))) {
                     probeSilentHosts(sockets);
                 } else {
-                    LockSupport.parkNanos(this, PAUSE.toNanos());
+                    LockSupport.parkNanos(this, CHECK_INTERVAL.toNanos());
                 }
             }
         } catch (IOException failure) {
@@ -93,20 +93,20 @@ final class HostLiveness implements AutoCloseable {
     private void probeSilentHosts(TcpSockets sockets) throws IOException {
         Map<InetAddress, Stopwatch> echoes = new HashMap<>();
         Map<Id<Node>, Duration> longest = new TreeMap<>();
-        try (IcmpEcho asking = IcmpEcho.open(NetworkNamespace.ofProcess())) {
+        try (IcmpEcho icmp = IcmpEcho.open(NetworkNamespace.ofProcess())) {
             for (List<NodeConnections.Peer> peers = peers(sockets);
                     isAnySilent(peers) && leads && !closed;
                     peers = peers(sockets)) {
                 for (NodeConnections.Peer peer : peers) {
                     if (isSilent(peer)) {
-                        asking.request(peer.address());
+                        icmp.request(peer.address());
                     }
                 }
                 LockSupport.parkNanos(this, ECHO_WAIT.toNanos());
-                asking.replies().forEach(address -> echoes.put(address, Stopwatch.start()));
-                Map<Id<Node>, Duration> answered = timeSinceResponse(peers, echoes);
-                listener.accept(answered);
-                answered.forEach((node, ago) -> longest.merge(node, ago, HostLiveness::max));
+                icmp.replies().forEach(address -> echoes.put(address, Stopwatch.start()));
+                Map<Id<Node>, Duration> silences = timeSinceResponse(peers, echoes);
+                listener.accept(silences);
+                silences.forEach((node, ago) -> longest.merge(node, ago, HostLiveness::max));
             }
         }
         listener.accept(timeSinceResponse(peers(sockets), echoes));
@@ -122,13 +122,13 @@ final class HostLiveness implements AutoCloseable {
     /// Returns the latest answer of each node's host.
     private static Map<Id<Node>, Duration> timeSinceResponse(
             List<NodeConnections.Peer> peers, Map<InetAddress, Stopwatch> echoes) {
-        Map<Id<Node>, Duration> answered = new TreeMap<>();
+        Map<Id<Node>, Duration> silences = new TreeMap<>();
         for (NodeConnections.Peer peer : peers) {
             Stopwatch echo = echoes.get(peer.address());
-            Duration heard = echo != null && echo.elapsed().compareTo(peer.sinceLastSegment()) < 0 ? echo.elapsed() : peer.sinceLastSegment();
-            answered.merge(new Id<>(peer.nodeId()), heard, (one, other) -> one.compareTo(other) < 0 ? one : other);
+            Duration silence = echo != null && echo.elapsed().compareTo(peer.sinceLastSegment()) < 0 ? echo.elapsed() : peer.sinceLastSegment();
+            silences.merge(new Id<>(peer.nodeId()), silence, (one, other) -> one.compareTo(other) < 0 ? one : other);
         }
-        return answered;
+        return silences;
     }
 
     @Override

@@ -58,9 +58,9 @@ final class LeaderRequests {
         long seen = leadership.count();
         LeaderRequest.Event event = new LeaderRequest.Begun();
         while (true) {
-            LeaderRequest.Effect desired =
+            LeaderRequest.Effect effect =
                     request.on(event, end.minus(deadline.remaining())).getFirst();
-            switch (desired) {
+            switch (effect) {
                 case LeaderRequest.SendToLeader(Optional<Command> command) -> {
                     seen = leadership.count();
                     event = attempt(command, deadline);
@@ -108,8 +108,8 @@ final class LeaderRequests {
     }
 
     private static byte[] encodeRequest(Optional<Command> command) {
-        return command.map(given -> encodeRequest(ManagerCalls.COMMAND, Codec.BINARY.write(given)))
-                .orElse(new byte[] {ManagerCalls.VERSION});
+        return command.map(content -> encodeRequest(ManagerCalls.COMMAND_REQUEST, Codec.BINARY.write(content)))
+                .orElse(new byte[] {ManagerCalls.VERSION_REQUEST});
     }
 
     private static byte[] encodeRequest(byte kind, byte[] content) {
@@ -126,7 +126,7 @@ final class LeaderRequests {
     ///
     /// @return the reason if it refuses; empty if it relays the stream
     Optional<String> relay(StreamRelays.RelayRequest order, Deadline deadline) throws IOException, InterruptedException {
-        byte[] request = encodeRequest(ManagerCalls.RELAY, Codec.BINARY.write(order));
+        byte[] request = encodeRequest(ManagerCalls.RELAY_REQUEST, Codec.BINARY.write(order));
         Optional<byte[]> response = forward(request, deadline);
         String reason = response.map(bytes -> new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8))
                 .orElse(Responses.NO_LEADER.why());
@@ -134,13 +134,13 @@ final class LeaderRequests {
     }
 
     /// Waits for a leader, but never repeats a question that one may have received.
-    Optional<byte[]> queryHealth(byte[] question, UnaryOperator<byte[]> locally, Deadline deadline)
+    Optional<byte[]> queryHealth(byte[] payload, UnaryOperator<byte[]> locally, Deadline deadline)
             throws IOException, InterruptedException {
-        byte[] request = encodeRequest(ManagerCalls.HEALTH, question);
+        byte[] request = encodeRequest(ManagerCalls.HEALTH_REQUEST, payload);
         while (!deadline.isOver() && manager.halt().isEmpty()) {
             long seen = leadership.count();
             Optional<byte[]> response =
-                    runtime.isLeading() ? Optional.of(locally.apply(question)) : forward(request, deadline);
+                    runtime.isLeading() ? Optional.of(locally.apply(payload)) : forward(request, deadline);
             if (response.isPresent()) {
                 return response;
             }

@@ -21,10 +21,10 @@ import java.util.function.Supplier;
 /// A forwarded request is one byte for its kind and then its content: a command, a question for the version of the
 /// leader's state or for the swarm's health, or a request for a stream from a node.
 final class ManagerCalls implements ManagerServices {
-    static final byte COMMAND = 1;
-    static final byte VERSION = 2;
-    static final byte RELAY = 3;
-    static final byte HEALTH = 4;
+    static final byte COMMAND_REQUEST = 1;
+    static final byte VERSION_REQUEST = 2;
+    static final byte RELAY_REQUEST = 3;
+    static final byte HEALTH_REQUEST = 4;
 
     private final ClusterState state;
     private final ManagerRuntime runtime;
@@ -78,16 +78,16 @@ final class ManagerCalls implements ManagerServices {
         if (!runtime.isLeading()) {
             return Optional.empty();
         }
-        if (request[0] == VERSION) {
+        if (request[0] == VERSION_REQUEST) {
             return confirmedVersion(left);
         }
         byte[] content = new byte[request.length - 1];
         System.arraycopy(request, 1, content, 0, content.length);
         return Optional.of(
                 switch (request[0]) {
-                    case COMMAND -> Codec.BINARY.write(execute(Codec.BINARY.read(content, Command.class), left));
-                    case HEALTH -> lead.respondToHealthRequest(content);
-                    case RELAY -> relay(Codec.BINARY.read(content, StreamRelays.RelayRequest.class));
+                    case COMMAND_REQUEST -> Codec.BINARY.write(execute(Codec.BINARY.read(content, Command.class), left));
+                    case HEALTH_REQUEST -> lead.respondToHealthRequest(content);
+                    case RELAY_REQUEST -> relay(Codec.BINARY.read(content, StreamRelays.RelayRequest.class));
                     default ->
                         Codec.BINARY.write(new Response.Unsupported(
                                 "a request of unknown kind %d; do all managers run the same version?"

@@ -52,7 +52,7 @@ public final class ManagerRole implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerRole.class.getName());
 
     private static final Duration ELECTION_WAIT = Duration.ofMillis(1500);
-    private static final Duration DEMOTION_WAIT = Duration.ofMillis(50);
+    private static final Duration DEMOTION_POLL_INTERVAL = Duration.ofMillis(50);
 
     private final Id<Node> self;
     private final ClusterState state = new ClusterState();
@@ -69,7 +69,7 @@ public final class ManagerRole implements AutoCloseable {
     /// Why this manager has closed its log and changes nothing; its owner restarts it later.
     private volatile Optional<Halt> halt = Optional.empty();
     private volatile boolean isDismissed;
-    private volatile UnaryOperator<byte[]> responder = _ -> new byte[1];
+    private volatile UnaryOperator<byte[]> healthResponder = _ -> new byte[1];
 
     /// Empty until the log's member is created; events that come earlier are handled afterwards.
     private final AtomicReference<Optional<Consensus>> member = new AtomicReference<>(Optional.empty());
@@ -100,14 +100,14 @@ public final class ManagerRole implements AutoCloseable {
     public record ExitCallbacks(Runnable halted, Runnable removed, LongConsumer leftOut, Consumer<String> broken) {}
 
     public ManagerRole(
-            ConsensusSettings settings, Identity identity, StartMode beginning, ManagerLinks links, ExitCallbacks endings)
+            ConsensusSettings settings, Identity identity, StartMode startMode, ManagerLinks links, ExitCallbacks callbacks)
             throws IOException {
         self = new Id<>(settings.nodeId());
         this.links = links;
-        runtime = new ManagerRuntime(self, state, new LocalLog(), endings.broken());
+        runtime = new ManagerRuntime(self, state, new LocalLog(), callbacks.broken());
         requests = new LeaderRequests(this, runtime, links, leadership);
         generations = new Generations(
-                identity, root::currentCa, () -> root.generationSigner(identity.credentials().roots()), endings.leftOut());
+                identity, root::currentCa, () -> root.generationSigner(identity.credentials().roots()), callbacks.leftOut());
         server = new LinkServer(
                 new Admissions(state, Optional.of(identity), runtime, this::leaderAddress),
                 new ManagerCalls(state, runtime, this::leaderAddress, new LocalLeaderOperations()),
@@ -118,9 +118,9 @@ public final class ManagerRole implements AutoCloseable {
         issuer = new CertificateIssuer(new IssuersLog());
         state.watch((before, _, after) -> issuer.onStateChanged(before, after));
         leaderListeners.add(issuer::wake);
-        StateAndListener hosted = new StateAndListener(state, new RaftListener(endings));
+        StateAndListener hosted = new StateAndListener(state, new RaftListener(callbacks));
         SecurePort port = new SecurePort(identity, server);
-        switch (beginning) {
+        switch (startMode) {
             case StartMode.Bootstrap(long generation) -> onLogOpened(Consensus.bootstrap(settings, hosted, port, generation));
             case StartMode.Restart _ -> restart(settings, hosted, port);
             case StartMode.Join(JoiningInformation introduction) ->
@@ -136,19 +136,19 @@ public final class ManagerRole implements AutoCloseable {
         }
     }
 
-    private synchronized void onLogOpened(Consensus made) {
-        server.serve(made);
-        member.set(Optional.of(made));
+    private synchronized void onLogOpened(Consensus consensus) {
+        server.serve(consensus);
+        member.set(Optional.of(consensus));
         earlyEvents.forEach(Runnable::run);
         earlyEvents.clear();
         leadership.signal();
     }
 
-    private synchronized void runWhenLogOpen(Runnable seen) {
+    private synchronized void runWhenLogOpen(Runnable action) {
         if (member.get().isPresent()) {
-            seen.run();
+            action.run();
         } else {
-            earlyEvents.add(seen);
+            earlyEvents.add(action);
         }
     }
 
@@ -230,8 +230,8 @@ public final class ManagerRole implements AutoCloseable {
     }
 
     /// Registers a callback for when the leader may have changed; it must not block.
-    public void onLeaderChange(Runnable follower) {
-        leaderListeners.add(follower);
+    public void onLeaderChange(Runnable callback) {
+        leaderListeners.add(callback);
     }
 
     private void notifyLeaderListeners() {
@@ -297,7 +297,7 @@ public final class ManagerRole implements AutoCloseable {
     /// would be left without a majority. A removed member gets no more entries, so its node tells it.
     private boolean awaitDemotion(Id<Node> node, Deadline end) throws InterruptedException {
         while (!state.await(
-                view -> !ManagerRuntime.isLeaving(node, view) || (node.equals(self) && isDismissed), DEMOTION_WAIT)) {
+                view -> !ManagerRuntime.isLeaving(node, view) || (node.equals(self) && isDismissed), DEMOTION_POLL_INTERVAL)) {
             if (end.isOver()) {
                 return false;
             }
@@ -307,14 +307,14 @@ public final class ManagerRole implements AutoCloseable {
 
     /// Sets who answers [#queryLeaderHealth] while this manager leads.
     public void setHealthResponder(UnaryOperator<byte[]> health) {
-        responder = health;
+        healthResponder = health;
     }
 
     /// Asks the leader about the swarm's health, past its actor.
     ///
     /// @return empty if no leader was found in time
-    public Optional<byte[]> queryLeaderHealth(byte[] question, Duration timeout) throws IOException, InterruptedException {
-        return requests.queryHealth(question, responder, Deadline.after(timeout));
+    public Optional<byte[]> queryLeaderHealth(byte[] request, Duration timeout) throws IOException, InterruptedException {
+        return requests.queryHealth(request, healthResponder, Deadline.after(timeout));
     }
 
     /// Only the leader has measured anything.
@@ -421,7 +421,7 @@ public final class ManagerRole implements AutoCloseable {
     private final class LocalLeaderOperations implements ManagerCalls.LeaderOperations {
         @Override
         public byte[] respondToHealthRequest(byte[] question) {
-            return responder.apply(question);
+            return healthResponder.apply(question);
         }
 
         @Override

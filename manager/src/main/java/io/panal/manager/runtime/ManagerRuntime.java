@@ -74,9 +74,9 @@ import java.util.function.Predicate;
 public final class ManagerRuntime implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerRuntime.class.getName());
     /// The names of the leader's two workers in [StallMonitor].
-    public static final String ACTOR = "manager";
+    public static final String ACTOR_WORKER = "manager";
 
-    public static final String COMMITS = "log";
+    public static final String COMMIT_WORKER = "log";
 
     private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
     private static final int KEY_SEED_BYTES = 32;
@@ -84,7 +84,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private static final Duration VOTE_TIMEOUT = Duration.ofSeconds(2);
 
     /// From a proposal on: so short that a leader hardly ever loses its majority within it.
-    private static final Duration BUSY = Duration.ofMillis(100);
+    private static final Duration RECENT_COMMIT_WINDOW = Duration.ofMillis(100);
 
     // All of these count memory, as Codec.measure does.
 
@@ -112,7 +112,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private static final int REQUESTS_PER_NODE = 200;
 
     /// The limit for one request, which stays in memory while it waits; the node repeats the rest.
-    private static final int DROPS_MAX = 200;
+    private static final int DETACHMENTS_MAX = 200;
 
     private static final int ID_CHARACTERS_MAX = 64;
     private static final int ADDRESS_CHARACTERS_MAX = 64;
@@ -123,7 +123,7 @@ public final class ManagerRuntime implements AutoCloseable {
 
     /// A node's message waits so long for room in a mailbox. Then its session ends, and the next one begins with
     /// the node's full state.
-    public static final Duration ROOM_TIMEOUT = Duration.ofMinutes(1);
+    public static final Duration MAILBOX_TIMEOUT = Duration.ofMinutes(1);
 
     private final Id<Node> self;
     private final ClusterState state;
@@ -137,28 +137,28 @@ public final class ManagerRuntime implements AutoCloseable {
     private final SessionAdmission admission;
     private final Stopwatch uptime = Stopwatch.start();
     private final SecureRandom random = new SecureRandom();
-    private final AtomicLong requests = new AtomicLong();
-    private final Map<Long, ArrayBlockingQueue<Response>> waiting = new ConcurrentHashMap<>();
+    private final AtomicLong lastRequestId = new AtomicLong();
+    private final Map<Long, ArrayBlockingQueue<Response>> pendingResponses = new ConcurrentHashMap<>();
     private final Map<String, SessionOrders> sessions = new ConcurrentHashMap<>();
     private final Map<Id<Node>, Integer> openRequests = new ConcurrentHashMap<>();
-    private final Map<NodeSession, OpenSession> opened = new ConcurrentHashMap<>();
-    private final Map<Id<Node>, NodeSession> newest = new ConcurrentHashMap<>();
+    private final Map<NodeSession, OpenSession> openSessions = new ConcurrentHashMap<>();
+    private final Map<Id<Node>, NodeSession> newestSessions = new ConcurrentHashMap<>();
     private final ExecutorService blockingWork = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("leader-", 0).factory());
     /// Fair, so that a sender of much cannot keep the others out.
-    private final Semaphore decoded = new Semaphore(DECODED_BYTES_MAX, true);
+    private final Semaphore decodeBudget = new Semaphore(DECODED_BYTES_MAX, true);
 
     private final NodeLog nodeLog = new NodeLog(LOG);
-    private final Histogram transactions = new Histogram();
+    private final Histogram commitLatencies = new Histogram();
     private final Histogram turnCpuTimes = new Histogram();
     private final AtomicReference<Neighbours> neighbours = new AtomicReference<>(new Neighbours(View.EMPTY));
-    private volatile BatchTime stamp = new BatchTime(Instant.EPOCH, Duration.ZERO);
-    private volatile Optional<StallMonitor.TrackedOperation> commit = Optional.empty();
+    private volatile BatchTime lastBatchTime = new BatchTime(Instant.EPOCH, Duration.ZERO);
+    private volatile Optional<StallMonitor.TrackedOperation> pendingCommit = Optional.empty();
     private volatile long leadingTerm;
     private volatile Map<Id<Service>, String> quarantined = Map.of();
     private volatile Map<Id<Service>, LoadHistory> loads = Map.of();
     private volatile Map<RouteTraffic.Key, RouteHistory> traffic = Map.of();
-    private volatile Deadline busy = Deadline.after(Duration.ZERO);
+    private volatile Deadline recentCommitExpiry = Deadline.after(Duration.ZERO);
 
     /// A node's session and the orders last sent on it; only the actor's thread sends orders.
     private record SessionOrders(NodeSession node, LastOrders last) {}
@@ -186,7 +186,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private record OpenSession(
             Id<Node> node, String session, ClockSkew clock, AtomicReference<Downward.Surroundings> lastSurroundings) {}
 
-    ManagerRuntime(Id<Node> self, ClusterState state, Log log, Consumer<String> broken) {
+    ManagerRuntime(Id<Node> self, ClusterState state, Log log, Consumer<String> onFatalError) {
         this.self = self;
         this.state = state;
         this.log = log;
@@ -195,17 +195,17 @@ public final class ManagerRuntime implements AutoCloseable {
         ActorLoop.ClockEvents<ManagerEvent> timekeeping =
                 new ActorLoop.ClockEvents<>(ManagerEvent.Woken::new, ManagerEvent.ClockJumped::new);
         this.loop = new ActorLoop<>(
-                        ACTOR,
+                        ACTOR_WORKER,
                         new Manager(Limits.DEFAULT, liveness)
                                 .useCpuClock(() -> Duration.ofNanos(ActorLoop.readCpuNanos())),
                         timekeeping,
                         this::perform,
-                        broken)
+                        onFatalError)
                 .recordCpuTimesIn(turnCpuTimes)
                 .start();
         this.members = new RaftMembership(log::member, loop::post);
         this.admission = new SessionAdmission(self);
-        this.sharing = new SharingRuntime(state, this::findSession, broken);
+        this.sharing = new SharingRuntime(state, this::findSession, onFatalError);
         this.watchdog = new TurnWatchdog(this, loop, log, liveness);
         watchdog.start();
     }
@@ -220,7 +220,7 @@ public final class ManagerRuntime implements AutoCloseable {
 
     /// Whether this manager leads and has committed a change a moment ago.
     boolean hasJustCommitted() {
-        return isLeading() && !busy.isOver();
+        return isLeading() && !recentCommitExpiry.isOver();
     }
 
     /// The term in which this manager leads; 0 if it does not.
@@ -251,7 +251,7 @@ public final class ManagerRuntime implements AutoCloseable {
     void onLeadershipLost() {
         if (isLeading()) {
             leadingTerm = 0;
-            commit.ifPresent(StallMonitor.TrackedOperation::close);
+            pendingCommit.ifPresent(StallMonitor.TrackedOperation::close);
             LOG.log(INFO, "no longer leading");
             loop.post(new ManagerEvent.Deposed());
             for (SessionOrders recipient : List.copyOf(sessions.values())) {
@@ -296,9 +296,9 @@ public final class ManagerRuntime implements AutoCloseable {
         if (full.isPresent()) {
             return new Response.Unavailable(full.get());
         }
-        long request = requests.incrementAndGet();
+        long request = lastRequestId.incrementAndGet();
         ArrayBlockingQueue<Response> response = new ArrayBlockingQueue<>(1);
-        waiting.put(request, response);
+        pendingResponses.put(request, response);
         try {
             if (watchdog.isResigning()) {
                 return Responses.RESIGNING;
@@ -311,18 +311,18 @@ public final class ManagerRuntime implements AutoCloseable {
             if (!loop.offer(new ManagerEvent.Asked(request, command), 0, timeout)) {
                 return new Response.Unavailable(OVERLOADED);
             }
-            Optional<Response> given =
+            Optional<Response> result =
                     Optional.ofNullable(response.poll(end.remaining().toNanos(), TimeUnit.NANOSECONDS));
-            return given.orElseGet(
+            return result.orElseGet(
                     () -> watchdog.isStuck() ? Responses.STUCK : new Response.Unavailable("context deadline exceeded"));
         } finally {
-            waiting.remove(request);
+            pendingResponses.remove(request);
         }
     }
 
     /// Responds to all waiting requests in place of the stuck actor.
     void failWaitingRequests() {
-        for (ArrayBlockingQueue<Response> response : waiting.values()) {
+        for (ArrayBlockingQueue<Response> response : pendingResponses.values()) {
             boolean _ = response.offer(Responses.STUCK);
         }
     }
@@ -344,7 +344,7 @@ public final class ManagerRuntime implements AutoCloseable {
         try {
             Codec.MeasuredMessage measured = Codec.BINARY.measure(message);
             int bytes = measured.memoryBytes();
-            Backpressure.Capacity room = timeout -> decoded.tryAcquire(bytes, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            Backpressure.Capacity room = timeout -> decodeBudget.tryAcquire(bytes, timeout.toNanos(), TimeUnit.NANOSECONDS);
             boolean hasRoom = room.tryAcquire(Duration.ZERO);
             boolean isExempt = !hasRoom && bytes <= LEASES_BYTES_MAX && backpressure.holdsLeases(from);
             if (!hasRoom && !isExempt && !backpressure.await(from, room)) {
@@ -353,7 +353,7 @@ public final class ManagerRuntime implements AutoCloseable {
             try {
                 handle(from, node, measured.read(Upward.class), bytes);
             } finally {
-                decoded.release(isExempt ? 0 : bytes);
+                decodeBudget.release(isExempt ? 0 : bytes);
             }
         } catch (RuntimeException malformed) {
             nodeLog.log(WARNING, "message refused node=" + node, () -> "reason=" + malformed.getMessage());
@@ -372,7 +372,7 @@ public final class ManagerRuntime implements AutoCloseable {
     /// @param bytes what the message takes in memory
     private void handle(NodeSession from, Id<Node> node, Upward content, int bytes) throws InterruptedException {
         if (content instanceof Upward.Hello hello) {
-            if (bytes > HELLO_BYTES_MAX || opened.containsKey(from) || !isValidNodeAddress(hello.address())) {
+            if (bytes > HELLO_BYTES_MAX || openSessions.containsKey(from) || !isValidNodeAddress(hello.address())) {
                 from.close("a session has one greeting, of at most %d KiB, with an IP address"
                         .formatted(HELLO_BYTES_MAX >> 10));
                 return;
@@ -380,7 +380,7 @@ public final class ManagerRuntime implements AutoCloseable {
             openSession(from, node, hello, bytes);
             return;
         }
-        OpenSession session = opened.get(from);
+        OpenSession session = openSessions.get(from);
         if (session == null) {
             from.close("a session must begin with a greeting");
             return;
@@ -429,15 +429,15 @@ public final class ManagerRuntime implements AutoCloseable {
             case Upward.Drops(List<Id<Guest>> guests) -> {
                 List<Id<Guest>> some = guests.stream()
                         .filter(guest -> guest.value().length() <= ID_CHARACTERS_MAX)
-                        .limit(DROPS_MAX)
+                        .limit(DETACHMENTS_MAX)
                         .toList();
                 runRequest(from, node, () -> detachContainers(node, some));
             }
             case Upward.OfImages _
             when bytes > IMAGES_BYTES_MAX ->
                 nodeLog.log(WARNING, "message about images refused, too long node=" + node, () -> "bytes=" + bytes);
-            case Upward.OfImages(NodeImageMessage word) -> {
-                if (!sharing.offerMessage(node, session.session(), word, bytes)) {
+            case Upward.OfImages(NodeImageMessage imageMessage) -> {
+                if (!sharing.offerMessage(node, session.session(), imageMessage, bytes)) {
                     from.close(OVERLOADED);
                 }
             }
@@ -473,14 +473,14 @@ public final class ManagerRuntime implements AutoCloseable {
                 state.view(),
                 self,
                 now,
-                Duration.between(now, stamp.timeAt(now)),
+                Duration.between(now, lastBatchTime.timeAt(now)),
                 quarantined,
                 isLeading() ? traffic : Map.of());
     }
 
     /// Returns the time that a turn would have now.
     Instant leaderTime() {
-        return stamp.timeAt(Instant.now());
+        return lastBatchTime.timeAt(Instant.now());
     }
 
     /// Runs a node's request on its own thread. Closes the session if the node has too many requests open, so that
@@ -541,8 +541,8 @@ public final class ManagerRuntime implements AutoCloseable {
                 session,
                 new SessionOrders(
                         from, new LastOrders(hello.description().engine().engineVersion())));
-        opened.put(from, new OpenSession(node, session, new ClockSkew(), new AtomicReference<>(Downward.Surroundings.NONE)));
-        newest.put(node, from);
+        openSessions.put(from, new OpenSession(node, session, new ClockSkew(), new AtomicReference<>(Downward.Surroundings.NONE)));
+        newestSessions.put(node, from);
         // This manager led when the session was accepted, and lost the lead before the node's hello: the session
         // was not closed with the others.
         if (!isLeading()) {
@@ -641,13 +641,13 @@ public final class ManagerRuntime implements AutoCloseable {
 
     void onSessionClosed(NodeSession from) {
         backpressure.onClosed(from);
-        OpenSession session = opened.remove(from);
+        OpenSession session = openSessions.remove(from);
         if (session != null) {
             synchronized (admission) {
                 admission.onSessionClosed(session.node(), session.session());
             }
             sessions.remove(session.session());
-            newest.remove(session.node(), from);
+            newestSessions.remove(session.node(), from);
             loop.post(new ManagerEvent.SessionClosed(session.node(), session.session()));
             sharing.onSessionClosed(session.node(), session.session());
         }
@@ -655,7 +655,7 @@ public final class ManagerRuntime implements AutoCloseable {
 
     /// A node's newest session with this manager; an older one may be on a connection that has broken.
     Optional<NodeSession> sessionOf(Id<Node> node) {
-        return Optional.ofNullable(newest.get(node));
+        return Optional.ofNullable(newestSessions.get(node));
     }
 
     LoadHistory loadOf(Id<Service> service) {
@@ -667,7 +667,7 @@ public final class ManagerRuntime implements AutoCloseable {
     }
 
     Histogram commitLatencies() {
-        return transactions;
+        return commitLatencies;
     }
 
     private void perform(ManagerEffect effect) {
@@ -675,19 +675,19 @@ public final class ManagerRuntime implements AutoCloseable {
             case ManagerEffect.Propose(long term, long batch, Batch changes) -> {
                 Stopwatch begin = Stopwatch.start();
                 Duration ahead = Duration.between(Instant.now(), changes.at());
-                stamp = new BatchTime(changes.at(), ahead.isPositive() ? ahead : Duration.ZERO);
-                StallMonitor.TrackedOperation committing = StallMonitor.begin(COMMITS, "a commit", COMMIT_LIMIT);
-                commit = Optional.of(committing);
+                lastBatchTime = new BatchTime(changes.at(), ahead.isPositive() ? ahead : Duration.ZERO);
+                StallMonitor.TrackedOperation committing = StallMonitor.begin(COMMIT_WORKER, "a commit", COMMIT_LIMIT);
+                pendingCommit = Optional.of(committing);
                 log.submit(term, state.encodeProposal(changes), outcome -> {
                     committing.close();
-                    transactions.observe(begin.elapsed());
-                    busy = Deadline.after(
-                            outcome instanceof Submission.Committed ? BUSY.minus(begin.elapsed()) : Duration.ZERO);
+                    commitLatencies.observe(begin.elapsed());
+                    recentCommitExpiry = Deadline.after(
+                            outcome instanceof Submission.Committed ? RECENT_COMMIT_WINDOW.minus(begin.elapsed()) : Duration.ZERO);
                     loop.post(toProposalEvent(batch, outcome));
                 });
             }
             case ManagerEffect.Reply(long request, Response response) -> {
-                ArrayBlockingQueue<Response> asker = waiting.get(request);
+                ArrayBlockingQueue<Response> asker = pendingResponses.get(request);
                 if (asker != null) {
                     boolean _ = asker.offer(response);
                 } else if (!(response instanceof Response.Done)) {
@@ -738,7 +738,7 @@ public final class ManagerRuntime implements AutoCloseable {
     public void close() {
         watchdog.close();
         loop.close();
-        commit.ifPresent(StallMonitor.TrackedOperation::close);
+        pendingCommit.ifPresent(StallMonitor.TrackedOperation::close);
         sharing.close();
         blockingWork.shutdownNow();
     }

@@ -22,33 +22,33 @@ import java.util.Optional;
 
 /// A new swarm with its keys, and the credentials of its first manager.
 public record NewSwarm(Cluster cluster, Credentials credentials) {
-    /// @param fresh the swarm's authority, unless the request gives one or names an external one
-    public static NewSwarm of(InitSettings settings, Cluster.Addressing addressing, NodeName first, CertificateAuthority fresh)
+    /// @param generatedCa the swarm's authority, unless the request gives one or names an external one
+    public static NewSwarm of(InitSettings settings, Cluster.Addressing addressing, NodeName first, CertificateAuthority generatedCa)
             throws IOException {
-        Cluster.ClusterSpec asked = settings.applyTo(Cluster.ClusterSpec.DEFAULT);
+        Cluster.ClusterSpec spec = settings.applyTo(Cluster.ClusterSpec.DEFAULT);
         try {
-            SigningCa given = settings.signingCa();
+            SigningCa signingCa = settings.signingCa();
             Optional<X509Certificate> external =
-                    ExternalCas.initialRootCertificate(asked, given).map(UserRootCas::parseCertificate);
-            CertificateAuthority authority =
-                    UserRootCas.parseCa(given.certificate(), given.key()).orElse(fresh);
-            X509Certificate root = external.orElse(authority.certificate());
-            String text = Pem.text(List.of(root));
+                    ExternalCas.initialRootCertificate(spec, signingCa).map(UserRootCas::parseCertificate);
+            CertificateAuthority ca =
+                    UserRootCas.parseCa(signingCa.certificate(), signingCa.key()).orElse(generatedCa);
+            X509Certificate root = external.orElse(ca.certificate());
+            String rootPem = Pem.text(List.of(root));
             var cluster = new Cluster(
                     new Id<>(first.clusterId()),
                     Meta.UNSTAMPED,
-                    asked.withExternalCas(asked.caConfig().externalCas().stream()
-                            .map(each -> each.withRoot(text))
+                    spec.withExternalCas(spec.caConfig().externalCas().stream()
+                            .map(externalCa -> externalCa.withRoot(rootPem))
                             .toList()),
                     new Cluster.RootCa(
-                            text,
-                            external.isPresent() ? "" : authority.keyText(),
+                            rootPem,
+                            external.isPresent() ? "" : ca.keyText(),
                             SwarmKeys.tokens(root),
                             TlsInfos.of(root),
                             Optional.empty(),
                             external.isPresent() ? SwarmKeys.generationKey() : ""),
                     addressing,
-                    asked.encryptionConfig().autoLockManagers()
+                    spec.encryptionConfig().autoLockManagers()
                             ? Optional.of(EncryptionKey.generate().unlockKey())
                             : Optional.empty());
             return new NewSwarm(cluster, SwarmKeys.managerCredentials(cluster, first.nodeId(), Optional.empty()));

@@ -31,7 +31,7 @@ final class RaftMembership {
     /// Why a node was last not added.
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
-    private Voters told = Voters.UNKNOWN;
+    private Voters reportedVoters = Voters.UNKNOWN;
 
     /// @param log empty until it is open
     RaftMembership(Supplier<Optional<Consensus>> log, Consumer<ManagerEvent> actor) {
@@ -42,8 +42,8 @@ final class RaftMembership {
     /// Tells the actor if the members or their answers have changed. Does not block.
     synchronized Voters observe() {
         Voters seen = log.get().map(Consensus::voters).orElse(Voters.UNKNOWN);
-        if (!seen.equals(told)) {
-            told = seen;
+        if (!seen.equals(reportedVoters)) {
+            reportedVoters = seen;
             actor.accept(new ManagerEvent.MembersSeen(seen));
         }
         return seen;

@@ -9,7 +9,7 @@ import java.util.Optional;
 /// Caches the root certificate that every node trusts, because unauthenticated callers may ask for it.
 final class RootCaCache {
     private final ClusterState state;
-    private volatile Optional<ParsedCa> read = Optional.empty();
+    private volatile Optional<ParsedCa> cached = Optional.empty();
 
     private record ParsedCa(
             Cluster.RootCa source,
@@ -42,14 +42,14 @@ final class RootCaCache {
         return state.view().cluster().map(Cluster::authority).map(this::parseCached);
     }
 
-    private ParsedCa parseCached(Cluster.RootCa authority) {
-        ParsedCa known = read.filter(last -> last.source().equals(authority))
+    private ParsedCa parseCached(Cluster.RootCa ca) {
+        ParsedCa known = cached.filter(last -> last.source().equals(ca))
                 .orElseGet(() -> new ParsedCa(
-                        authority,
-                        SwarmKeys.certificates(authority.caCertificate()).getFirst(),
-                        SwarmKeys.root(authority),
-                        SwarmKeys.generationSigner(authority)));
-        read = Optional.of(known);
+                        ca,
+                        SwarmKeys.certificates(ca.caCertificate()).getFirst(),
+                        SwarmKeys.root(ca),
+                        SwarmKeys.generationSigner(ca)));
+        cached = Optional.of(known);
         return known;
     }
 }

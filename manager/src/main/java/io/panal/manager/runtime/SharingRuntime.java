@@ -26,11 +26,11 @@ final class SharingRuntime implements AutoCloseable {
     private final Runnable unwatch;
 
     /// @param sessions finds an open session by its name
-    SharingRuntime(ClusterState state, Function<String, Optional<NodeSession>> sessions, Consumer<String> broken) {
+    SharingRuntime(ClusterState state, Function<String, Optional<NodeSession>> sessions, Consumer<String> onFatalError) {
         this.state = state;
         this.sessions = sessions;
         this.loop = new ActorLoop<>(
-                        "sharing", new GuardedSharing(), () -> new SharingEvent.Woken(state.view()), this::perform, broken)
+                        "sharing", new GuardedSharing(), () -> new SharingEvent.Woken(state.view()), this::perform, onFatalError)
                 .start();
         this.unwatch = state.watch((before, _, after) -> {
             if (!registryNode(before).equals(registryNode(after))) {
@@ -48,11 +48,11 @@ final class SharingRuntime implements AutoCloseable {
             try {
                 return sharing.on(event, now);
             } catch (RuntimeException failure) {
-                if (!(event instanceof SharingEvent.MessageReceived said)) {
+                if (!(event instanceof SharingEvent.MessageReceived message)) {
                     throw failure;
                 }
-                sessions.apply(said.session()).ifPresent(node -> node.close("the leader has failed: " + failure));
-                return sharing.on(new SharingEvent.SessionClosed(said.node(), said.session(), said.view()), now);
+                sessions.apply(message.session()).ifPresent(node -> node.close("the leader has failed: " + failure));
+                return sharing.on(new SharingEvent.SessionClosed(message.node(), message.session(), message.view()), now);
             }
         }
 
@@ -68,8 +68,8 @@ final class SharingRuntime implements AutoCloseable {
 
     /// @param bytes what the message takes in memory
     /// @return false if the actor is so far behind that the message was not passed on
-    boolean offerMessage(Id<Node> node, String session, NodeImageMessage word, int bytes) throws InterruptedException {
-        return loop.offer(new SharingEvent.MessageReceived(node, session, word, state.view()), bytes, ManagerRuntime.ROOM_TIMEOUT);
+    boolean offerMessage(Id<Node> node, String session, NodeImageMessage message, int bytes) throws InterruptedException {
+        return loop.offer(new SharingEvent.MessageReceived(node, session, message, state.view()), bytes, ManagerRuntime.MAILBOX_TIMEOUT);
     }
 
     void onSessionClosed(Id<Node> node, String session) {

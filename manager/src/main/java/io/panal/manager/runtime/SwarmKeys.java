@@ -84,12 +84,12 @@ public final class SwarmKeys implements KeyMaker {
 
     /// The trial certificate names no swarm, and its key is discarded.
     @Override
-    public void testExternalCas(Cluster.RootCa authority, List<ExternalCa> externals) {
+    public void testExternalCas(Cluster.RootCa ca, List<ExternalCa> externals) {
         try {
-            Credentials _ = externalCa(authority, externals, identity.get())
+            Credentials _ = externalCa(ca, externals, identity.get())
                     .orElseThrow()
                     .issueCredentials(
-                            new NodeName("trial", NodeRole.WORKER, "trial"), certificates(authority.caCertificate()));
+                            new NodeName("trial", NodeRole.WORKER, "trial"), certificates(ca.caCertificate()));
         } catch (IOException failed) {
             throw ApiRefusal.invalid("the swarm is unchanged, because " + failed.getMessage());
         }
@@ -114,40 +114,40 @@ public final class SwarmKeys implements KeyMaker {
     }
 
     /// Returns the root that every node trusts; empty if the swarm lacks its key.
-    static Optional<CertificateAuthority> root(Cluster.RootCa authority) {
-        return Optional.of(authority.caKey())
+    static Optional<CertificateAuthority> root(Cluster.RootCa ca) {
+        return Optional.of(ca.caKey())
                 .filter(key -> !key.isEmpty())
-                .map(key -> parseCa(authority.caCertificate(), key));
+                .map(key -> parseCa(ca.caCertificate(), key));
     }
 
     /// Reads the result of [#generationKey]; empty if the swarm has the root's key.
-    static Optional<CertificateAuthority> generationSigner(Cluster.RootCa authority) {
-        return Optional.of(authority.generationKey())
+    static Optional<CertificateAuthority> generationSigner(Cluster.RootCa ca) {
+        return Optional.of(ca.generationKey())
                 .filter(text -> !text.isEmpty())
                 .map(text -> parseCa(text, text));
     }
 
     /// Returns the servers that sign certificates now; empty if the swarm signs them itself.
     public static Optional<ExternalCaSigner> externalCa(
-            Cluster.RootCa authority, List<ExternalCa> externals, Optional<Identity> caller) {
-        List<String> urls = ExternalCa.urls(externals, authority.signingRoot());
+            Cluster.RootCa ca, List<ExternalCa> externals, Optional<Identity> caller) {
+        List<String> urls = ExternalCa.urls(externals, ca.signingRoot());
         if (urls.isEmpty()) {
             return Optional.empty();
         }
         String crossSigned =
-                authority.rotation().map(Cluster.Rotation::crossSigned).orElse("");
+                ca.rotation().map(Cluster.Rotation::crossSigned).orElse("");
         return Optional.of(new ExternalCaSigner(
-                certificates(authority.signingRoot()).getFirst(), certificates(crossSigned), urls, caller));
+                certificates(ca.signingRoot()).getFirst(), certificates(crossSigned), urls, caller));
     }
 
     /// Returns the root that signs certificates now. During a rotation the trusted root has signed it.
     ///
     /// The swarm must have its key.
-    public static CertificateAuthority signer(Cluster.RootCa authority) {
-        return authority
+    public static CertificateAuthority signer(Cluster.RootCa ca) {
+        return ca
                 .rotation()
                 .map(next -> parseCa(next.caCertificate(), next.caKey()).withIntermediates(certificates(next.crossSigned())))
-                .orElseGet(() -> root(authority).orElseThrow());
+                .orElseGet(() -> root(ca).orElseThrow());
     }
 
     /// Issues a manager's certificate with the key in a swarm's state, or asks its external CA.

@@ -37,7 +37,7 @@ class AdmissionsTest {
     private static final NodeName DEMOTED = new NodeName("demoted", NodeRole.MANAGER, "cluster");
 
     private final ClusterState state = new ClusterState();
-    private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
+    private final CertificateAuthority ca = CertificateAuthority.create(Instant.now());
     private final KeyPair key = SigningRequest.newKey();
     private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, new SilentLog(), _ -> {});
     private final Admissions admissions = new Admissions(state, Optional.empty(), runtime, Optional::empty);
@@ -60,7 +60,7 @@ class AdmissionsTest {
     @BeforeEach
     void becomeLeader() throws IOException {
         var details = new Managers.Details("cluster", "self", new InetSocketAddress(0), "");
-        put(Managers.founding(InitSettings.NONE, details, authority).cluster());
+        put(Managers.founding(InitSettings.NONE, details, ca).cluster());
         setMembershipPhase(Membership.Phase.WORKER);
         runtime.onLeadershipGained(1, Duration.ZERO);
     }
@@ -91,8 +91,8 @@ class AdmissionsTest {
         assertThat(name(admissions.renew(DEMOTED)).role()).isEqualTo(NodeRole.MANAGER);
     }
 
-    private X509Certificate issueExpiredCertificate(CertificateAuthority by, NodeName name) {
-        return by.issue(
+    private X509Certificate issueExpiredCertificate(CertificateAuthority issuer, NodeName name) {
+        return issuer.issue(
                 new SigningRequest(key.getPublic()),
                 name,
                 Instant.now().minus(Duration.ofDays(100)),
@@ -103,19 +103,19 @@ class AdmissionsTest {
         return state.view().cluster().orElseThrow().authority().joinTokens();
     }
 
-    private Verdict rejoin(KeyPair with, String token, X509Certificate... chain) {
-        return admissions.enroll(new Enrollment.Applicant(with.getPublic(), token, "", "10.0.0.2", List.of(chain)));
+    private Verdict rejoin(KeyPair keyPair, String token, X509Certificate... chain) {
+        return admissions.enroll(new Enrollment.Applicant(keyPair.getPublic(), token, "", "10.0.0.2", List.of(chain)));
     }
 
     @Test
     void aRejoiningNodeKeepsItsIdAndGetsTheStoredRole() {
-        assertThat(name(rejoin(key, tokens().manager(), issueExpiredCertificate(authority, DEMOTED))))
+        assertThat(name(rejoin(key, tokens().manager(), issueExpiredCertificate(ca, DEMOTED))))
                 .isEqualTo(new NodeName("demoted", NodeRole.WORKER, "cluster"));
     }
 
     @Test
     void rejoiningRequiresTheNodesKeyCertificateAndATokenOfItsRole() {
-        X509Certificate certificate = issueExpiredCertificate(authority, DEMOTED);
+        X509Certificate certificate = issueExpiredCertificate(ca, DEMOTED);
         X509Certificate foreign = issueExpiredCertificate(CertificateAuthority.create(Instant.now()), DEMOTED);
         String token = tokens().worker();
 
@@ -124,8 +124,8 @@ class AdmissionsTest {
                         rejoin(key, "", certificate),
                         rejoin(key, token, foreign),
                         rejoin(key, token, foreign, certificate),
-                        rejoin(key, token, foreign, authority.certificate()),
-                        rejoin(key, token, issueExpiredCertificate(authority, new NodeName("removed", NodeRole.WORKER, "cluster")))))
+                        rejoin(key, token, foreign, ca.certificate()),
+                        rejoin(key, token, issueExpiredCertificate(ca, new NodeName("removed", NodeRole.WORKER, "cluster")))))
                 .hasOnlyElementsOfType(Verdict.Refused.class);
         setMembershipPhase(Membership.Phase.LEAVING);
         assertThat(rejoin(key, token, certificate)).isInstanceOf(Verdict.Refused.class);

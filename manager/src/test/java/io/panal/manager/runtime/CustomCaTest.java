@@ -36,11 +36,11 @@ class CustomCaTest {
                 .start();
         assertThat(openssl.waitFor()).isZero();
         String root = Files.readString(directory.resolve("root.pem"));
-        var given = Map.of("SigningCACert", root, "SigningCAKey", Files.readString(directory.resolve("key.pem")));
+        var caConfig = Map.of("SigningCACert", root, "SigningCAKey", Files.readString(directory.resolve("key.pem")));
 
         try (var managers = new Managers(directory)) {
             Managers.Member first = managers.initialize(
-                    new InitSettings(Codec.JSON.tree(Map.of("CAConfig", given)).toString(), Optional.empty()));
+                    new InitSettings(Codec.JSON.tree(Map.of("CAConfig", caConfig)).toString(), Optional.empty()));
             Managers.Member second = managers.join(first);
             Managers.await(
                     "the second manager's copy",

@@ -40,7 +40,7 @@ class ExternalCaTest {
     @TempDir
     Path directory;
 
-    private final CertificateAuthority outside = CertificateAuthority.create(Instant.now());
+    private final CertificateAuthority externalRoot = CertificateAuthority.create(Instant.now());
     private final List<Cfssl> servers = new ArrayList<>();
     private Managers managers;
     private Managers.Member first;
@@ -63,7 +63,7 @@ class ExternalCaTest {
     }
 
     private ExternalCa startCfssl(CertificateAuthority root, String profiles) throws Exception {
-        return startCfssl(root, profiles, managers.authority.certificateText());
+        return startCfssl(root, profiles, managers.ca.certificateText());
     }
 
     private Cluster cluster() {
@@ -92,7 +92,7 @@ class ExternalCaTest {
     }
 
     private void moveRootKeyToExternalCa() throws Exception {
-        assertThat(rotate(managers.authority, startCfssl(managers.authority, Cfssl.PROFILES)))
+        assertThat(rotate(managers.ca, startCfssl(managers.ca, Cfssl.PROFILES)))
                 .isEmpty();
         assertThat(cluster().authority().caKey()).isEmpty();
     }
@@ -100,12 +100,12 @@ class ExternalCaTest {
     @Test
     void nodesJoinAndRenewThroughTheFirstServerThatWorks() throws Exception {
         var down = new ExternalCa("cfssl", "https://localhost:1/", Map.of(), "");
-        assertThat(rotate(outside, down, startCfssl(outside, Cfssl.PROFILES))).isEmpty();
+        assertThat(rotate(externalRoot, down, startCfssl(externalRoot, Cfssl.PROFILES))).isEmpty();
 
         Identity worker = managers.enroll(first, NodeRole.WORKER);
-        var renewed = (CertificateResult.Admitted) CertificateRequests.renew(first.address(), worker, Managers.LIMIT);
+        var renewed = (CertificateResult.Admitted) CertificateRequests.renew(first.address(), worker, Managers.TIMEOUT);
 
-        renewed.credentials().certificate().verify(outside.certificate().getPublicKey());
+        renewed.credentials().certificate().verify(externalRoot.certificate().getPublicKey());
         assertThat(renewed.credentials().name()).isEqualTo(worker.name());
         assertThat(TlsInfos.of(renewed.credentials()))
                 .isEqualTo(cluster().authority().desiredTlsInfo());
@@ -118,7 +118,7 @@ class ExternalCaTest {
 
         JoinToken token =
                 JoinToken.parse(managers.token(first, NodeRole.MANAGER)).orElseThrow();
-        assertThat(CertificateRequests.join(first.address(), SigningRequest.newKey(), token, "", Managers.LIMIT))
+        assertThat(CertificateRequests.join(first.address(), SigningRequest.newKey(), token, "", Managers.TIMEOUT))
                 .isInstanceOfSatisfying(
                         CertificateResult.Refused.class,
                         refused -> assertThat(refused.reason()).contains("/sign: cannot connect"));
@@ -127,9 +127,9 @@ class ExternalCaTest {
 
         assertThat(updateCaConfig(Map.of(
                         "SigningCACert",
-                        managers.authority.certificateText(),
+                        managers.ca.certificateText(),
                         "SigningCAKey",
-                        managers.authority.keyText())))
+                        managers.ca.keyText())))
                 .isEmpty();
         assertThat(updateCaConfig(Map.of("ForceRotate", 1))).isEmpty();
         assertThat(managers.enroll(first, NodeRole.WORKER).credentials().chain())
@@ -161,57 +161,57 @@ class ExternalCaTest {
         Managers.await("its lead", () -> Managers.isLeader(first.manager()));
         first.manager().announceAddress();
 
-        Managers.await("the other's end", () -> second.leftOut.contains(2L));
+        Managers.await("the other's end", () -> second.excludedGenerations.contains(2L));
     }
 
     @Test
     void unusableCaSettingsAreRejected() throws Exception {
-        assertThat(rotate(outside)).contains("needs its key or an external CA");
-        assertThat(rotate(outside, startCfssl(outside, Cfssl.PROFILES, outside.certificateText())))
+        assertThat(rotate(externalRoot)).contains("needs its key or an external CA");
+        assertThat(rotate(externalRoot, startCfssl(externalRoot, Cfssl.PROFILES, externalRoot.certificateText())))
                 .contains("accepts this manager's certificate");
-        assertThat(rotate(outside, startCfssl(outside, Cfssl.PROFILES.replace("100h", "1h"))))
+        assertThat(rotate(externalRoot, startCfssl(externalRoot, Cfssl.PROFILES.replace("100h", "1h"))))
                 .contains("at least 2h");
-        assertThat(rotate(outside, startCfssl(outside, Cfssl.PROFILES.replace("\"server auth\",", ""))))
+        assertThat(rotate(externalRoot, startCfssl(externalRoot, Cfssl.PROFILES.replace("\"server auth\",", ""))))
                 .contains("needs the usages");
         ExternalCa other = servers.getLast().toExternalCa();
         assertThat(updateCaConfig(Map.of("ExternalCAs", List.of(other)))).contains("is not the swarm's root");
         assertThat(updateCaConfig(Map.of("ExternalCAs", List.of(other.withRoot(""))))).contains("its TLS certificate");
-        assertThat(rotate(outside, new ExternalCa("acme", other.url(), Map.of(), "")))
+        assertThat(rotate(externalRoot, new ExternalCa("acme", other.url(), Map.of(), "")))
                 .contains("must be cfssl");
-        assertThat(rotate(outside, new ExternalCa("cfssl", "http://ca/", Map.of(), "")))
+        assertThat(rotate(externalRoot, new ExternalCa("cfssl", "http://ca/", Map.of(), "")))
                 .contains("must use https");
-        assertThat(rotate(outside, new ExternalCa("cfssl", other.url(), Map.of("label", "a"), "")))
+        assertThat(rotate(externalRoot, new ExternalCa("cfssl", other.url(), Map.of("label", "a"), "")))
                 .contains("remove label");
 
         moveRootKeyToExternalCa();
-        assertThat(rotate(outside, other)).contains("from one external root to another");
+        assertThat(rotate(externalRoot, other)).contains("from one external root to another");
         assertThat(updateCaConfig(Map.of("ExternalCAs", List.of()))).contains("needs its key or an external CA");
         assertThat(updateCaConfig(Map.of("NodeCertExpiry", Duration.ofDays(1)))).contains("decides when certificates expire");
     }
 
     @Test
     void aNewSwarmBeginsWithTheExternalRoot() throws Exception {
-        ExternalCa open = startCfssl(outside, Cfssl.PROFILES, "");
+        ExternalCa open = startCfssl(externalRoot, Cfssl.PROFILES, "");
 
         var founding = founding(open);
 
-        founding.credentials().certificate().verify(outside.certificate().getPublicKey());
+        founding.credentials().certificate().verify(externalRoot.certificate().getPublicKey());
         assertThat(founding.cluster().authority().hasSigningKey()).isFalse();
         assertThatThrownBy(() -> founding(open.withRoot(""))).hasMessageContaining("cacert=FILE");
-        assertThatThrownBy(() -> founding(startCfssl(outside, Cfssl.PROFILES)))
+        assertThatThrownBy(() -> founding(startCfssl(externalRoot, Cfssl.PROFILES)))
                 .hasMessageContaining("has no certificate yet");
     }
 
     @Test
     void theSigningCertificateOfANewSwarmMayNameTheExternalRoot() throws Exception {
-        ExternalCa open = startCfssl(outside, Cfssl.PROFILES, "").withRoot("");
-        var given = Map.of("SigningCACert", outside.certificateText(), "ExternalCAs", List.of(open));
+        ExternalCa open = startCfssl(externalRoot, Cfssl.PROFILES, "").withRoot("");
+        var caConfig = Map.of("SigningCACert", externalRoot.certificateText(), "ExternalCAs", List.of(open));
         var settings =
-                new InitSettings(Codec.JSON.tree(Map.of("CAConfig", given)).toString(), Optional.empty());
+                new InitSettings(Codec.JSON.tree(Map.of("CAConfig", caConfig)).toString(), Optional.empty());
 
         var founding = Managers.founding(settings, first.details, CertificateAuthority.create(Instant.now()));
 
-        founding.credentials().certificate().verify(outside.certificate().getPublicKey());
+        founding.credentials().certificate().verify(externalRoot.certificate().getPublicKey());
     }
 
     private NewSwarm founding(ExternalCa external) throws IOException {

@@ -21,7 +21,7 @@ class Ipv6Test {
             Managers.Member second = managers.join(first);
 
             assertThat(first.address()).startsWith("[::1]:");
-            assertThat(second.manager().catchUp(Managers.LIMIT)).isTrue();
+            assertThat(second.manager().catchUp(Managers.TIMEOUT)).isTrue();
             assertThat(managers.enroll(second, NodeRole.WORKER).name().role()).isEqualTo(NodeRole.WORKER);
         }
     }

@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Test;
 
 /// Tests a manager's answers to other nodes, and how it reads their role from the state.
 class ManagerCallsTest {
-    private static final byte[] QUESTION = {ManagerCalls.VERSION};
+    private static final byte[] VERSION_REQUEST = {ManagerCalls.VERSION_REQUEST};
 
     private final ClusterState state = new ClusterState();
     private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, new NoLog(), _ -> {});
     private boolean isLeader = true;
-    private final ManagerCalls reception = new ManagerCalls(state, runtime, Optional::empty, new FakeLeadership());
+    private final ManagerCalls calls = new ManagerCalls(state, runtime, Optional::empty, new FakeLeadership());
     private long index;
     private int announcements;
 
@@ -77,8 +77,8 @@ class ManagerCallsTest {
 
     @Test
     void aRequestForwardedByAManagerGetsAResponse() {
-        assertThat(reception.onForwardedRequest(
-                        new NodeName("other", NodeRole.MANAGER, "cluster"), QUESTION, Duration.ofSeconds(5)))
+        assertThat(calls.onForwardedRequest(
+                        new NodeName("other", NodeRole.MANAGER, "cluster"), VERSION_REQUEST, Duration.ofSeconds(5)))
                 .isPresent();
         assertThat(announcements).as("the asker waits for the commits").isOne();
     }
@@ -87,19 +87,19 @@ class ManagerCallsTest {
     void aManagerWithoutProofOfItsLeadershipDoesNotReturnItsVersion() {
         isLeader = false;
 
-        assertThat(reception.onForwardedRequest(
-                        new NodeName("other", NodeRole.MANAGER, "cluster"), QUESTION, Duration.ofSeconds(5)))
+        assertThat(calls.onForwardedRequest(
+                        new NodeName("other", NodeRole.MANAGER, "cluster"), VERSION_REQUEST, Duration.ofSeconds(5)))
                 .isEmpty();
     }
 
     @Test
     void aNodesRoleComesFromTheState() {
-        assertThat(reception.roleOf("other")).contains(NodeRole.MANAGER);
+        assertThat(calls.roleOf("other")).contains(NodeRole.MANAGER);
 
         apply(new Change.Put(Node.create(new Id<>("other"), Node.Role.WORKER, "10.0.0.2")));
-        assertThat(reception.roleOf("other")).contains(NodeRole.WORKER);
+        assertThat(calls.roleOf("other")).contains(NodeRole.WORKER);
 
         apply(new Change.Delete("node", "other"));
-        assertThat(reception.roleOf("other")).isEmpty();
+        assertThat(calls.roleOf("other")).isEmpty();
     }
 }

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Timeout;
 /// Tests which messages a leader accepts from a node that an attacker controls.
 @RequiresRoot
 class ManagerRuntimeTest {
-    private static final Id<Node> LOUD = new Id<>("loud");
+    private static final Id<Node> HOSTILE_NODE = new Id<>("loud");
 
     private final ClusterState state = new ClusterState();
     private final SilentLog log = new SilentLog();
@@ -57,7 +57,7 @@ class ManagerRuntimeTest {
     /// Commits nothing by itself.
     private static final class SilentLog implements ManagerRuntime.Log {
         private final BlockingQueue<Consumer<Submission>> interimProposals = new LinkedBlockingQueue<>();
-        private volatile Runnable whenAsked = () -> {};
+        private volatile Runnable onMemberLookup = () -> {};
 
         @Override
         public Optional<String> storageProblem() {
@@ -66,14 +66,14 @@ class ManagerRuntimeTest {
 
         @Override
         public void submit(long term, byte[] entry, Consumer<Submission> outcome) {
-            if (!Thread.currentThread().getName().equals(ManagerRuntime.ACTOR)) {
+            if (!Thread.currentThread().getName().equals(ManagerRuntime.ACTOR_WORKER)) {
                 interimProposals.add(outcome);
             }
         }
 
         @Override
         public Optional<Consensus> member() {
-            whenAsked.run();
+            onMemberLookup.run();
             return Optional.empty();
         }
     }
@@ -86,7 +86,7 @@ class ManagerRuntimeTest {
 
         @Override
         public NodeName peer() {
-            return new NodeName(LOUD.value(), NodeRole.WORKER, "cluster");
+            return new NodeName(HOSTILE_NODE.value(), NodeRole.WORKER, "cluster");
         }
 
         @Override
@@ -117,7 +117,7 @@ class ManagerRuntimeTest {
 
     @BeforeEach
     void openSession() throws Exception {
-        Change admitted = new Change.Put(Node.create(LOUD, Node.Role.WORKER, "192.168.0.2"));
+        Change admitted = new Change.Put(Node.create(HOSTILE_NODE, Node.Role.WORKER, "192.168.0.2"));
         state.apply(1, 1, Codec.BINARY.write(new Batch(Instant.EPOCH, List.of(admitted))));
         runtime.onLeadershipGained(1, Duration.ZERO);
         sendToLeader(new Upward.Hello(Managers.description(), "", ""));
@@ -129,8 +129,8 @@ class ManagerRuntimeTest {
         runtime.close();
     }
 
-    private void sendToLeader(Upward word) {
-        runtime.onNodeMessage(session, Codec.BINARY.write(word));
+    private void sendToLeader(Upward message) {
+        runtime.onNodeMessage(session, Codec.BINARY.write(message));
     }
 
     /// `swarm init` sends its command as soon as the manager leads, and only once.
@@ -139,7 +139,7 @@ class ManagerRuntimeTest {
         runtime.onLeadershipLost();
         Thread elected = Thread.currentThread();
         List<Boolean> meanwhile = new ArrayList<>();
-        log.whenAsked = () -> {
+        log.onMemberLookup = () -> {
             if (Thread.currentThread().equals(elected)) {
                 meanwhile.add(runtime.isLeading());
             }
@@ -185,7 +185,7 @@ class ManagerRuntimeTest {
     void aFullMailboxDelaysNoLeaseAndOnlyACommitRenewsIt() throws InterruptedException {
         var origin = new Task.Origin(new Id<>("db"), 1, new Id<>("revision"), 0);
         Task task = Task.create(new Id<>("task"), origin, TaskState.RUNNING, Instant.EPOCH)
-                .assignedTo(LOUD, Instant.EPOCH)
+                .assignedTo(HOSTILE_NODE, Instant.EPOCH)
                 .withFence(Optional.of(new Task.Fence("db", 1, true)));
         var request = new Upward.OfLeases(
                 new LeaseRequest(Duration.ZERO, List.of(new LeaseRequest.Holder(task.id(), 1)), false));
@@ -265,12 +265,12 @@ class ManagerRuntimeTest {
     @Test
     void aNodesNamesAndAddressAreLimitedAndSanitized() {
         String name = "\u001b" + "a".repeat(10_000);
-        Map<String, Object> said = Map.of(
+        Map<String, Object> description = Map.of(
                 "Hostname", name,
                 "Platform", Map.of("Architecture", name, "OS", name),
                 "Engine", Map.of("EngineVersion", name));
 
-        Node.Description read = Codec.BINARY.readLimited(Codec.BINARY.write(said), Node.Description.class);
+        Node.Description read = Codec.BINARY.readLimited(Codec.BINARY.write(description), Node.Description.class);
 
         assertThat(List.of(
                         read.hostname(),
@@ -293,7 +293,7 @@ class ManagerRuntimeTest {
             runtime.onSessionClosed(next);
         }
 
-        assertThat(runtime.execute(new Command.PartNode(LOUD), Duration.ofSeconds(1)))
+        assertThat(runtime.execute(new Command.PartNode(HOSTILE_NODE), Duration.ofSeconds(1)))
                 .isEqualTo(new Response.Unavailable("context deadline exceeded"));
     }
 

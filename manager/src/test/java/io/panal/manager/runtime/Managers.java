@@ -35,11 +35,11 @@ import java.util.function.BooleanSupplier;
 
 /// Managers of one swarm in this process, each with its own log and port on the loopback device, without agents.
 final class Managers implements AutoCloseable {
-    static final Duration LIMIT = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Path directory;
     private final String host;
-    final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
+    final CertificateAuthority ca = CertificateAuthority.create(Instant.now());
     final String cluster = Ids.generate();
     private final List<Member> members = new ArrayList<>();
 
@@ -53,7 +53,7 @@ final class Managers implements AutoCloseable {
         final EncryptionKey diskKey = EncryptionKey.generate();
         final ManagerLinks links;
         /// Generations that were created without it.
-        final List<Long> leftOut = new CopyOnWriteArrayList<>();
+        final List<Long> excludedGenerations = new CopyOnWriteArrayList<>();
 
         private ManagerRole manager;
 
@@ -89,7 +89,7 @@ final class Managers implements AutoCloseable {
                     identity,
                     beginning,
                     links,
-                    new ManagerRole.ExitCallbacks(() -> {}, () -> {}, leftOut::add, _ -> {}));
+                    new ManagerRole.ExitCallbacks(() -> {}, () -> {}, excludedGenerations::add, _ -> {}));
             return manager;
         }
 
@@ -131,7 +131,7 @@ final class Managers implements AutoCloseable {
 
     Member initialize(InitSettings settings) throws Exception {
         Details details = details(cluster, Ids.generate());
-        var founding = founding(settings, details, authority);
+        var founding = founding(settings, details, ca);
         Member first = new Member(details, new Identity(founding.credentials()));
         ManagerRole manager = first.start(new ManagerRole.StartMode.Bootstrap());
         await("the first leader", () -> isLeader(manager));
@@ -142,13 +142,13 @@ final class Managers implements AutoCloseable {
         return first;
     }
 
-    static NewSwarm founding(InitSettings settings, Details first, CertificateAuthority authority)
+    static NewSwarm founding(InitSettings settings, Details first, CertificateAuthority ca)
             throws IOException {
         return NewSwarm.of(
                 settings,
                 new Cluster.Addressing(List.of(), 0, 4789),
                 new NodeName(first.nodeId(), NodeRole.MANAGER, first.clusterId()),
-                authority);
+                ca);
     }
 
     static boolean isLeader(ManagerRole manager) {
@@ -159,17 +159,17 @@ final class Managers implements AutoCloseable {
         }
     }
 
-    private static boolean tryCreateCluster(Member at, Command command) {
+    private static boolean tryCreateCluster(Member member, Command command) {
         try {
-            return at.manager().submit(command, LIMIT) instanceof Response.Done
-                    || at.manager().view().cluster().isPresent();
+            return member.manager().submit(command, TIMEOUT) instanceof Response.Done
+                    || member.manager().view().cluster().isPresent();
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    static void submitSuccessfully(Member at, Command command) throws InterruptedException {
-        Response response = at.manager().submit(command, LIMIT);
+    static void submitSuccessfully(Member member, Command command) throws InterruptedException {
+        Response response = member.manager().submit(command, TIMEOUT);
         if (!(response instanceof Response.Done)) {
             throw new AssertionError(command + ": " + response);
         }
@@ -182,13 +182,13 @@ final class Managers implements AutoCloseable {
     }
 
     /// Creates a node with a certificate that does nothing.
-    Identity enroll(Member at, NodeRole role) throws InterruptedException {
+    Identity enroll(Member member, NodeRole role) throws InterruptedException {
         var joined = CertificateRequests.join(
-                at.address(),
+                member.address(),
                 SigningRequest.newKey(),
-                JoinToken.parse(token(at, role)).orElseThrow(),
+                JoinToken.parse(token(member, role)).orElseThrow(),
                 "",
-                LIMIT);
+                TIMEOUT);
         if (joined instanceof CertificateRequests.CertificateResult.Admitted(Credentials credentials)) {
             return new Identity(credentials);
         }
@@ -198,15 +198,15 @@ final class Managers implements AutoCloseable {
     Member join(Member at) throws Exception {
         Identity identity = enroll(at, NodeRole.MANAGER);
         Member joined = new Member(details(cluster, identity.name().nodeId()), identity);
-        var introduction = joined.links.fetchJoiningInformation(at.address(), LIMIT);
+        var introduction = joined.links.fetchJoiningInformation(at.address(), TIMEOUT);
         ManagerRole manager = joined.start(new ManagerRole.StartMode.Join(introduction));
-        joined.links.join(at.address(), manager.consensus(), LIMIT);
+        joined.links.join(at.address(), manager.consensus(), TIMEOUT);
 
         return joined;
     }
 
     static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) {
                 throw new AssertionError("still waiting for " + what);

@@ -88,14 +88,14 @@ class ManagersPortTest {
     void aGenerationWithoutProofIsIgnored() throws Exception {
         for (Identity claimant : List.of(enrollAndRemoveManager(), managers.enroll(first, NodeRole.MANAGER))) {
             try (var calls = new RawCalls(first.address(), Optional.of(claimant))) {
-                for (byte[] proof : List.of(new byte[0], new byte[70], managers.authority.sign(generationStatement(1)))) {
-                    CallResponse said = calls.call("Announce", RawCalls.announcement(LATER_GENERATION, proof));
-                    assertThat(said.code()).isEqualTo(Status.Code.OK);
+                for (byte[] proof : List.of(new byte[0], new byte[70], managers.ca.sign(generationStatement(1)))) {
+                    CallResponse response = calls.call("Announce", RawCalls.announcement(LATER_GENERATION, proof));
+                    assertThat(response.code()).isEqualTo(Status.Code.OK);
                 }
             }
         }
 
-        assertThat(first.leftOut).isEmpty();
+        assertThat(first.excludedGenerations).isEmpty();
         assertThat(Managers.isLeader(first.manager())).isTrue();
     }
 
@@ -104,19 +104,19 @@ class ManagersPortTest {
         try (var calls = new RawCalls(first.address(), Optional.of(enrollAndRemoveManager()))) {
             CallResponse _ = calls.call(
                     "Announce",
-                    RawCalls.announcement(LATER_GENERATION, managers.authority.sign(generationStatement(LATER_GENERATION))));
+                    RawCalls.announcement(LATER_GENERATION, managers.ca.sign(generationStatement(LATER_GENERATION))));
         }
 
-        assertThat(first.leftOut).containsExactly(LATER_GENERATION);
+        assertThat(first.excludedGenerations).containsExactly(LATER_GENERATION);
     }
 
     @Test
     void aNodeThatIsNoManagerLearnsNoAddressesAndIsNotStored() throws Exception {
         Identity previous = enrollAndRemoveManager();
         try (var calls = new RawCalls(first.address(), Optional.of(previous))) {
-            CallResponse said = calls.call("Announce", RawCalls.announcement(1, new byte[0]));
+            CallResponse response = calls.call("Announce", RawCalls.announcement(1, new byte[0]));
 
-            var in = new DataInputStream(new ByteArrayInputStream(said.content()));
+            var in = new DataInputStream(new ByteArrayInputStream(response.content()));
             assertThat(in.readLong()).isEqualTo(1);
             assertThat(in.readInt()).as("addresses").isZero();
             assertThat(in.readInt()).as("members, which it is none of").isEqualTo(1);
@@ -150,9 +150,9 @@ class ManagersPortTest {
 
     private void assertRefused(Optional<Identity> caller, String call, String reason) throws Exception {
         try (var calls = new RawCalls(first.address(), caller)) {
-            CallResponse said = calls.call(call, new byte[] {ManagerCalls.VERSION});
-            assertThat(said.code()).as(call).isEqualTo(Status.Code.PERMISSION_DENIED);
-            assertThat(said.reason())
+            CallResponse response = calls.call(call, new byte[] {ManagerCalls.VERSION_REQUEST});
+            assertThat(response.code()).as(call).isEqualTo(Status.Code.PERMISSION_DENIED);
+            assertThat(response.reason())
                     .isEqualTo(reason.formatted(
                             caller.map(known -> known.name().nodeId()).orElse("")));
         }
@@ -162,26 +162,26 @@ class ManagersPortTest {
     void aCallThatWasOpenedBeforeItsNodeWasRemovedIsNotCarriedOut() throws Exception {
         Identity patient = managers.enroll(first, NodeRole.MANAGER);
         try (var calls = new RawCalls(first.address(), Optional.of(patient))) {
-            assertThat(calls.call("Forward", new byte[] {ManagerCalls.VERSION}).code())
+            assertThat(calls.call("Forward", new byte[] {ManagerCalls.VERSION_REQUEST}).code())
                     .isEqualTo(Status.Code.OK);
             RawCalls.OpenCall opened = calls.new OpenCall("panal.Link", "Forward");
             demote(patient);
 
-            assertThat(opened.send(new byte[] {ManagerCalls.VERSION}).code()).isEqualTo(Status.Code.PERMISSION_DENIED);
+            assertThat(opened.send(new byte[] {ManagerCalls.VERSION_REQUEST}).code()).isEqualTo(Status.Code.PERMISSION_DENIED);
         }
     }
 
     @Test
     void theTokenIsCheckedBeforeTheRestOfARequestToJoin() throws Exception {
-        var root = managers.authority.certificate();
+        var root = managers.ca.certificate();
         byte[] request = RawCalls.serialize(out -> {
             RawCalls.writeString(out, JoinToken.create(root, new SecureRandom()).toString());
             RawCalls.writeString(out, "no request for a certificate");
             RawCalls.writeString(out, "");
         });
         try (var calls = new RawCalls(first.address(), Optional.empty())) {
-            CallResponse said = calls.call("Enroll", request);
-            assertThat(new String(said.content(), StandardCharsets.UTF_8))
+            CallResponse response = calls.call("Enroll", request);
+            assertThat(new String(response.content(), StandardCharsets.UTF_8))
                     .contains("A valid join token is necessary to join this cluster");
         }
     }
@@ -189,9 +189,9 @@ class ManagersPortTest {
     @Test
     void largeRequestsWithoutACertificateAreNotRead() throws Exception {
         try (var calls = new RawCalls(first.address(), Optional.empty())) {
-            CallResponse said = calls.call("Enroll", new byte[20 << 10]);
-            assertThat(said.code()).isEqualTo(Status.Code.PERMISSION_DENIED);
-            assertThat(said.reason()).isEqualTo("a request to join may have at most 16 KiB");
+            CallResponse response = calls.call("Enroll", new byte[20 << 10]);
+            assertThat(response.code()).isEqualTo(Status.Code.PERMISSION_DENIED);
+            assertThat(response.reason()).isEqualTo("a request to join may have at most 16 KiB");
             assertThat(calls.call("Enroll", new byte[1 << 20]).code()).isEqualTo(Status.Code.UNAVAILABLE);
         }
     }
@@ -214,9 +214,9 @@ class ManagersPortTest {
     @Test
     void compressedRequestsWithoutACertificateAreRefused() throws Exception {
         try (var calls = new RawCalls(first.address(), Optional.empty())) {
-            CallResponse said = calls.callCompressed("Enroll", new byte[4 << 20]);
+            CallResponse response = calls.callCompressed("Enroll", new byte[4 << 20]);
 
-            assertThat(said.code()).isEqualTo(Status.Code.UNIMPLEMENTED);
+            assertThat(response.code()).isEqualTo(Status.Code.UNIMPLEMENTED);
         }
     }
 
@@ -258,12 +258,12 @@ class ManagersPortTest {
         first.manager().close();
         first.start(new ManagerRole.StartMode.Restart());
         first.manager().announceAddress();
-        Managers.await("the word of it", () -> second.leftOut.contains(2L) && third.leftOut.contains(2L));
+        Managers.await("the word of it", () -> second.excludedGenerations.contains(2L) && third.excludedGenerations.contains(2L));
         second.manager().close();
         Consensus.archiveSupersededLog(second.logDirectory(), aside, 2);
 
         assertThat(Consensus.restoreSupersededLog(second.settings(), aside)).isTrue();
-        second.leftOut.clear();
+        second.excludedGenerations.clear();
         second.start(new ManagerRole.StartMode.Restart());
         second.manager().consensus().removeOthers();
         second.manager().close();
@@ -272,8 +272,8 @@ class ManagersPortTest {
         Managers.submitSuccessfully(second, new Command.ForceNewCluster(second.id(), second.address()));
         second.manager().announceAddress();
 
-        Managers.await("the other's end", () -> !first.leftOut.isEmpty());
-        assertThat(second.leftOut).isEmpty();
+        Managers.await("the other's end", () -> !first.excludedGenerations.isEmpty());
+        assertThat(second.excludedGenerations).isEmpty();
         assertThat(second.manager().view().nodes().find(id(worker))).isPresent();
         assertThat(Managers.isLeader(second.manager())).isTrue();
     }
@@ -288,7 +288,7 @@ class ManagersPortTest {
     @Test
     void aDemotionReturnsOnlyAfterTheNodeLostItsVoteEvenIfItWasLeader() throws Exception {
         Managers.Member second = managers.join(first);
-        assertThat(second.manager().catchUp(Managers.LIMIT)).isTrue();
+        assertThat(second.manager().catchUp(Managers.TIMEOUT)).isTrue();
         Node node = first.manager().view().nodes().require(first.id());
 
         Managers.submitSuccessfully(
@@ -300,7 +300,7 @@ class ManagersPortTest {
         first.manager().close();
 
         assertThat(second.manager().consensus().members()).hasSize(1);
-        assertThat(second.manager().catchUp(Managers.LIMIT)).isTrue();
+        assertThat(second.manager().catchUp(Managers.TIMEOUT)).isTrue();
     }
 
     @Test
@@ -323,7 +323,7 @@ class ManagersPortTest {
         while (!first.manager()
                 .state()
                 .await(view -> !ManagerRuntime.isLeaving(node.id(), view), Duration.ofSeconds(1))) {
-            assertThat(first.manager().catchUp(Managers.LIMIT)).isTrue();
+            assertThat(first.manager().catchUp(Managers.TIMEOUT)).isTrue();
             assertThat(end.isOver()).as("the demotion still waits").isFalse();
         }
         assertThat(log.members()).hasSize(1);

@@ -51,7 +51,7 @@ final class RawCalls implements AutoCloseable {
     /// @param identity the certificate to send; empty sends none
     RawCalls(String address, Optional<Identity> identity) throws IOException {
         SslContextBuilder context = GrpcSslContexts.forClient().trustManager(PinnedTrust.trustAnyServer());
-        identity.ifPresent(shown -> context.keyManager(shown.keyManager()));
+        identity.ifPresent(clientIdentity -> context.keyManager(clientIdentity.keyManager()));
         channel = NettyChannelBuilder.forTarget("dns:///" + address)
                 .sslContext(GrpcSslContexts.configure(context, SslProvider.JDK)
                         .protocols("TLSv1.3")
@@ -64,7 +64,7 @@ final class RawCalls implements AutoCloseable {
 
     /// A call that is open, but not complete.
     final class OpenCall {
-        private final CompletableFuture<CallResponse> said = new CompletableFuture<>();
+        private final CompletableFuture<CallResponse> response = new CompletableFuture<>();
         private final ClientCall<byte[], byte[]> call;
 
         OpenCall(String service, String name) {
@@ -91,7 +91,7 @@ final class RawCalls implements AutoCloseable {
 
                         @Override
                         public void onClose(Status status, Metadata trailers) {
-                            said.complete(new CallResponse(status.getCode(), String.valueOf(status.getDescription()), content));
+                            response.complete(new CallResponse(status.getCode(), String.valueOf(status.getDescription()), content));
                         }
                     },
                     new Metadata());
@@ -104,13 +104,13 @@ final class RawCalls implements AutoCloseable {
         }
 
         Optional<CallResponse> response() {
-            return Optional.ofNullable(said.getNow(null));
+            return Optional.ofNullable(response.getNow(null));
         }
 
         CallResponse send(byte[] request) throws Exception {
             call.sendMessage(request);
             call.halfClose();
-            return said.get(30, TimeUnit.SECONDS);
+            return response.get(30, TimeUnit.SECONDS);
         }
     }
 

@@ -33,8 +33,8 @@ class ReadTest {
         Managers.Member leader = managers.initialize();
         Managers.Member second = managers.join(leader);
         Managers.Member third = managers.join(leader);
-        assertThat(leader.manager().catchUp(Managers.LIMIT)).isTrue();
-        assertThat(third.manager().catchUp(Managers.LIMIT)).isTrue();
+        assertThat(leader.manager().catchUp(Managers.TIMEOUT)).isTrue();
+        assertThat(third.manager().catchUp(Managers.TIMEOUT)).isTrue();
 
         assertThat(third.manager().viewOfBusyLeader()).isEmpty();
 

@@ -38,7 +38,7 @@ final class UnauthenticatedCallsBench {
             Managers.Member first = managers.initialize();
             sleep(WARM_UP);
             double idle = measureCpuShare(seconds);
-            Process strangers = new ProcessBuilder(
+            Process clientProcess = new ProcessBuilder(
                             ProcessHandle.current().info().command().orElseThrow(),
                             "-cp",
                             System.getProperty("java.class.path"),
@@ -50,7 +50,7 @@ final class UnauthenticatedCallsBench {
                     .start();
             sleep(WARM_UP);
             double busy = measureCpuShare(seconds);
-            strangers.waitFor();
+            clientProcess.waitFor();
             System.out.printf(
                     "idle %.2f %% of a core, with the requests %.2f %%: they cost %.2f %%%n",
                     100 * idle, 100 * busy, 100 * (busy - idle));
@@ -74,32 +74,32 @@ final class UnauthenticatedCallsBench {
         return (double) (process.getProcessCpuTime() - used) / (System.nanoTime() - begun);
     }
 
-    private static void sendJoinRequests(String address, int seconds, int eachSecond) throws Exception {
+    private static void sendJoinRequests(String address, int seconds, int requestsPerSecond) throws Exception {
         var token = JoinToken.create(CertificateAuthority.create(Instant.now()).certificate(), new SecureRandom());
         byte[] request = RawCalls.serialize(out -> {
             RawCalls.writeString(out, token.toString());
             RawCalls.writeString(out, SigningRequest.createPem(SigningRequest.newKey()));
             RawCalls.writeString(out, "");
         });
-        var answered = new AtomicInteger();
-        var turnedAway = new AtomicInteger();
+        var responses = new AtomicInteger();
+        var rejections = new AtomicInteger();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
                 var clock = Executors.newSingleThreadScheduledExecutor()) {
             var _ = clock.scheduleAtFixedRate(
                     () -> threads.execute(() -> {
                         try (var calls = new RawCalls(address, Optional.empty())) {
-                            boolean isAnswered = calls.call("Enroll", request).content().length > 0;
-                            (isAnswered ? answered : turnedAway).incrementAndGet();
+                            boolean hasResponse = calls.call("Enroll", request).content().length > 0;
+                            (hasResponse ? responses : rejections).incrementAndGet();
                         } catch (Exception _) {
-                            turnedAway.incrementAndGet();
+                            rejections.incrementAndGet();
                         }
                     }),
                     0,
-                    1_000_000_000L / eachSecond,
+                    1_000_000_000L / requestsPerSecond,
                     TimeUnit.NANOSECONDS);
             sleep(Duration.ofSeconds(seconds));
             clock.shutdownNow();
         }
-        System.out.printf("requests answered %d, turned away %d%n", answered.get(), turnedAway.get());
+        System.out.printf("requests answered %d, turned away %d%n", responses.get(), rejections.get());
     }
 }

@@ -33,20 +33,20 @@ final class AntiSpoofingRules {
     static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.BRIDGE, "panal");
 
     /// In the ingress network these replace a task's source MAC, so that nodes know the frames of tasks.
-    private static final byte[] TASK = {2, 0x43, 0, 0, 0, 1};
+    private static final byte[] TASK_SOURCE_MAC = {2, 0x43, 0, 0, 0, 1};
 
-    private static final byte[] ROUTED_TASK = {2, 0x43, 0, 0, 0, 2};
+    private static final byte[] ROUTED_TASK_SOURCE_MAC = {2, 0x43, 0, 0, 0, 2};
 
     /// Before br_netfilter translates addresses.
     private static final int PRIORITY = -200;
 
-    private static final int IPV4 = 0x0800;
-    private static final int ARP = 0x0806;
-    private static final int IPV6 = 0x86dd;
+    private static final int ETHER_TYPE_IPV4 = 0x0800;
+    private static final int ETHER_TYPE_ARP = 0x0806;
+    private static final int ETHER_TYPE_IPV6 = 0x86dd;
     private static final int ICMPV6 = 58;
     private static final int ROUTER_ADVERTISEMENT = 134;
     private static final int NEIGHBOUR_ADVERTISEMENT = 136;
-    private static final int REDIRECT = 137;
+    private static final int ICMPV6_REDIRECT = 137;
 
     private AntiSpoofingRules() {}
 
@@ -63,13 +63,13 @@ final class AntiSpoofingRules {
     /// All stacks share the ingress network, so `NET_ADMIN` gives no right there.
     static void addIngress(Nftables table) {
         table.interfaceSet("routed").chain("stamped");
-        table.rule("stamped", rewriteSourceMac(TASK));
-        table.rule("stamped", all(comesFrom("routed"), rewriteSourceMac(ROUTED_TASK)));
+        table.rule("stamped", rewriteSourceMac(TASK_SOURCE_MAC));
+        table.rule("stamped", all(comesFrom("routed"), rewriteSourceMac(ROUTED_TASK_SOURCE_MAC)));
         addChains(table, goTo("stamped"), false);
         table.rule("sent", drop());
         table.chain("to_task");
         table.rule("to_task", all(Expression.incomingByAny(TaskPlan.PORT_PREFIX), group(drop())));
-        table.rule("to_task", load(Base.LINK, 6, 2, FIRST), equal(FIRST, new byte[] {TASK[0], TASK[1]}), drop());
+        table.rule("to_task", load(Base.LINK, 6, 2, FIRST), equal(FIRST, new byte[] {TASK_SOURCE_MAC[0], TASK_SOURCE_MAC[1]}), drop());
         addOverlayHooks(table);
         table.rule("forwarded", all(Expression.outgoingByAny(TaskPlan.PORT_PREFIX), group(goTo("to_task"))));
         table.rule("forwarded", all(Expression.incomingByAny(TaskPlan.PORT_PREFIX), group(goTo("sent"))));
@@ -108,21 +108,21 @@ final class AntiSpoofingRules {
             Expression[] isOwnTarget = isSendersAddress(Base.TRANSPORT, 8, 16);
             table.rule("sent6", all(isIcmp6(NEIGHBOUR_ADVERTISEMENT), isOwnTarget, group(passed)));
         }
-        for (int type : List.of(ROUTER_ADVERTISEMENT, NEIGHBOUR_ADVERTISEMENT, REDIRECT)) {
+        for (int type : List.of(ROUTER_ADVERTISEMENT, NEIGHBOUR_ADVERTISEMENT, ICMPV6_REDIRECT)) {
             table.rule("sent6", all(isIcmp6(type), group(drop())));
         }
         // A packet whose headers the kernel could not follow has no protocol.
         table.rule("sent6", load(Meta.PROTOCOL, FIRST), Expression.notEqual(FIRST, new byte[1]), passed);
         table.rule("sent6", drop());
         table.chain("sent");
-        table.rule("sent", all(isEtherType(IPV4), isSendersAddress(Base.NETWORK, 12, 4), group(passed)));
-        table.rule("sent", all(isEtherType(IPV6), isSendersAddress(Base.NETWORK, 8, 16), group(goTo("sent6"))));
+        table.rule("sent", all(isEtherType(ETHER_TYPE_IPV4), isSendersAddress(Base.NETWORK, 12, 4), group(passed)));
+        table.rule("sent", all(isEtherType(ETHER_TYPE_IPV6), isSendersAddress(Base.NETWORK, 8, 16), group(goTo("sent6"))));
         Expression[] namesOwnMac = group(
                 load(Meta.INCOMING, FIRST),
                 load(Base.NETWORK, 8, 6, FIRST + 4),
                 load(Base.NETWORK, 14, 4, FIRST + 6),
                 isInSet("own4", FIRST));
-        table.rule("sent", all(isEtherType(ARP), isSendersAddress(Base.NETWORK, 14, 4), namesOwnMac, group(accept())));
+        table.rule("sent", all(isEtherType(ETHER_TYPE_ARP), isSendersAddress(Base.NETWORK, 14, 4), namesOwnMac, group(accept())));
     }
 
     /// The frame's port, its source MAC and an address in it belong together.
@@ -156,12 +156,12 @@ final class AntiSpoofingRules {
 
     /// The packet is from a task that is in the ingress network [only for routes][TaskEndpoint#isForRoutes].
     static Expression[] isFromRoutedTask() {
-        return group(load(Base.LINK, 6, 6, FIRST), equal(FIRST, ROUTED_TASK));
+        return group(load(Base.LINK, 6, 6, FIRST), equal(FIRST, ROUTED_TASK_SOURCE_MAC));
     }
 
     /// A program may bind to the task's address in another overlay, which nobody else has in the swarm.
-    static List<Member> overlayMembers(TaskPlan plan, TaskEndpoint endpoint, boolean isAdmin) {
-        if (isAdmin) {
+    static List<Member> overlayMembers(TaskPlan plan, TaskEndpoint endpoint, boolean hasNetAdmin) {
+        if (hasNetAdmin) {
             return List.of(Member.of("admins", Expression.interfaceName(plan.port(endpoint))));
         }
         InetAddress sender = endpoint.address().address();
@@ -170,8 +170,8 @@ final class AntiSpoofingRules {
         InetAddress linkLocal = InetAddress.ofLiteral(
                 "fe80::42:%02xff:fe%02x:%02x%02x".formatted(bytes[0], bytes[1], bytes[2], bytes[3]));
         Stream<InetAddress> addresses = plan.endpoints().stream()
-                .filter(each -> each.local().isEmpty())
-                .flatMap(each -> each.addresses().stream())
+                .filter(taskEndpoint -> taskEndpoint.local().isEmpty())
+                .flatMap(taskEndpoint -> taskEndpoint.addresses().stream())
                 .map(Cidr::address);
         return Stream.concat(addresses, Stream.of(linkLocal))
                 .map(address -> member(plan.port(endpoint), sender, address))
@@ -189,10 +189,10 @@ final class AntiSpoofingRules {
     }
 
     /// A container without an overlay is left out, because it may start again before there are orders.
-    static List<Member> gatewayMembers(TaskPlan plan, boolean isAdmin) {
+    static List<Member> gatewayMembers(TaskPlan plan, boolean hasNetAdmin) {
         boolean isOfSwarm = !plan.task().isStandalone()
-                || plan.endpoints().stream().anyMatch(each -> each.local().isEmpty());
-        if (isAdmin || !isOfSwarm || plan.gatewayAddress().isEmpty()) {
+                || plan.endpoints().stream().anyMatch(endpoint -> endpoint.local().isEmpty());
+        if (hasNetAdmin || !isOfSwarm || plan.gatewayAddress().isEmpty()) {
             return List.of();
         }
         String port = plan.gatewayPort();

@@ -18,13 +18,13 @@ import java.util.Optional;
 /// created.
 final class BridgeDevice {
     /// The beginning of the aliases of all interfaces that Panal creates in the host's namespace.
-    static final String OURS = "panal ";
+    static final String ALIAS_PREFIX = "panal ";
 
     private final Netlink host;
     private final KernelSettings settings;
     private final Name name;
     private final boolean isolated;
-    private final List<KernelSettings.Setting> desired;
+    private final List<KernelSettings.Setting> desiredSysctls;
 
     /// How a bridge is identified.
     ///
@@ -44,7 +44,7 @@ final class BridgeDevice {
         this.name = name;
         this.isolated = isolated;
         String prefix = "ipv4/conf/" + name.device();
-        desired = List.of(
+        desiredSysctls = List.of(
                 // Connections from 127.0.0.1 to a published port are
                 // redirected to this bridge.
                 new KernelSettings.Setting(prefix + "/route_localnet", "1"),
@@ -82,7 +82,7 @@ final class BridgeDevice {
         if (link.isPresent() && mtu > 0) {
             reconcileMtu(link.get(), mtu, findings);
         }
-        settings.reconcile(desired, false, findings);
+        settings.reconcile(desiredSysctls, false, findings);
     }
 
     private void create(List<Cidr> addresses) throws IOException {
@@ -96,7 +96,7 @@ final class BridgeDevice {
         addresses.forEach(address -> messages.add(Routes.addAddress(index, address.address(), address.prefix())));
         messages.add(Links.up(index));
         host.send(messages);
-        settings.write(desired);
+        settings.write(desiredSysctls);
     }
 
     private void reconcileMtu(Links.Link link, int mtu, Deviations findings) throws IOException {
@@ -107,7 +107,7 @@ final class BridgeDevice {
 
     /// Stops checking the bridge's settings, because it is no longer wanted.
     void stopWatchingSysctls() {
-        settings.stopWatching(desired);
+        settings.stopWatching(desiredSysctls);
     }
 
     /// Creates or repairs a veth pair to this bridge.

@@ -111,7 +111,7 @@ final class BridgeRules {
 
     private static Expression[] toAddress(InetAddress address) {
         byte[] bytes = address.getAddress();
-        int offset = bytes.length == 4 ? HostRules.DESTINATION4 : HostRules.DESTINATION6;
+        int offset = bytes.length == 4 ? HostRules.IPV4_DESTINATION_OFFSET : HostRules.IPV6_DESTINATION_OFFSET;
         return group(
                 Expression.load(Expression.Base.NETWORK, offset, bytes.length, FIRST), Expression.equal(FIRST, bytes));
     }

@@ -16,14 +16,14 @@ import java.util.Set;
 
 /// The bridges of the bridge networks on this host.
 final class Bridges {
-    private static final String MARK = "panal bridge ";
+    private static final String ALIAS_PREFIX = "panal bridge ";
 
     private final Netlink host;
     private final KernelSettings settings;
     private final Ipv6Forwarding ipv6;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
     /// Whether the wanted bridges are known; before, none may be removed.
-    private boolean isKnown;
+    private boolean hasDesiredState;
 
     Bridges(Netlink host, KernelSettings settings, Ipv6Forwarding ipv6) {
         this.host = host;
@@ -34,15 +34,15 @@ final class Bridges {
     private record Entry(BridgeNetwork bridge, BridgeDevice device) {}
     /// Sets the wanted bridges; [#reconcile] creates them.
     void setDesired(List<BridgeNetwork> desired) {
-        entries.values().forEach(each -> each.device().stopWatchingSysctls());
+        entries.values().forEach(entry -> entry.device().stopWatchingSysctls());
         entries.clear();
         for (BridgeNetwork bridge : desired) {
-            var name = new BridgeDevice.Name("network " + bridge.name(), bridge.device(), MARK + bridge.id());
+            var name = new BridgeDevice.Name("network " + bridge.name(), bridge.device(), ALIAS_PREFIX + bridge.id());
             var device =
                     new BridgeDevice(host, settings, name, !bridge.traffic().betweenContainers());
             entries.put(bridge.id(), new Entry(bridge, device));
         }
-        isKnown = true;
+        hasDesiredState = true;
     }
 
     List<BridgeNetwork> desiredNetworks() {
@@ -63,37 +63,37 @@ final class Bridges {
 
     /// Creates or repairs the wanted bridges, and removes others that Panal has created.
     ///
-    /// @param found receives a sentence for each bridge that cannot be created
-    void reconcile(List<String> found, Deviations findings) throws IOException {
-        if (isKnown && findings.shouldRepair()) {
+    /// @param problems receives a sentence for each bridge that cannot be created
+    void reconcile(List<String> problems, Deviations findings) throws IOException {
+        if (hasDesiredState && findings.shouldRepair()) {
             removeObsoleteBridges();
         }
-        for (Entry each : entries.values()) {
+        for (Entry entry : entries.values()) {
             try {
-                reconcile(each, findings);
+                reconcile(entry, findings);
             } catch (IOException failure) {
-                found.add("network %s is not usable on this node: %s"
-                        .formatted(each.bridge().name(), failure.getMessage()));
+                problems.add("network %s is not usable on this node: %s"
+                        .formatted(entry.bridge().name(), failure.getMessage()));
             }
         }
     }
 
     private void removeObsoleteBridges() throws IOException {
         Set<String> marks = new HashSet<>();
-        entries.keySet().forEach(id -> marks.add(MARK + id));
+        entries.keySet().forEach(id -> marks.add(ALIAS_PREFIX + id));
         List<Integer> others = Links.list(host).stream()
-                .filter(link -> link.alias().startsWith(MARK) && !marks.contains(link.alias()))
+                .filter(link -> link.alias().startsWith(ALIAS_PREFIX) && !marks.contains(link.alias()))
                 .map(Links.Link::index)
                 .toList();
         host.send(Links.removeAll(others));
     }
 
-    private void reconcile(Entry each, Deviations findings) throws IOException {
-        BridgeNetwork bridge = each.bridge();
+    private void reconcile(Entry entry, Deviations findings) throws IOException {
+        BridgeNetwork bridge = entry.bridge();
         if (bridge.gateways().stream().anyMatch(Cidr::isIpv6)) {
             ipv6.reconcile(findings);
         }
-        each.device().reconcile(bridge.gateways(), bridge.mtu(), findings);
+        entry.device().reconcile(bridge.gateways(), bridge.mtu(), findings);
     }
 
     /// Whether a network can use an interface name: it must be free or belong to a bridge.

@@ -49,7 +49,7 @@ import java.util.stream.Stream;
 public final class Dataplane implements Closeable {
     private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
 
-    private final Environment place;
+    private final Environment environment;
     private final Netlink route;
     private final Netlink netfilter;
     private final KernelSettings settings;
@@ -62,7 +62,7 @@ public final class Dataplane implements Closeable {
     private final OrphanedVethPairs orphans = new OrphanedVethPairs();
     private final ReentrantLock lock = new ReentrantLock();
     /// Signals that [#apply] has made the kernel match.
-    private final Condition matched = lock.newCondition();
+    private final Condition reconciled = lock.newCondition();
     private final AtomicBoolean isUpdatePending = new AtomicBoolean();
     private final PeerMonitor peers;
     private final HostFirewall firewall;
@@ -142,37 +142,37 @@ public final class Dataplane implements Closeable {
     /// @param checkInterval between two checks for changes of other programs
     /// @param mayKernelEncrypt whether the kernel encrypts networks if it can
     record Tuning(ReplyRouting replyRouting, Duration checkInterval, boolean mayKernelEncrypt) {
-        Tuning(ReplyRouting replyRouting, Duration pause) {
-            this(replyRouting, pause, true);
+        Tuning(ReplyRouting replyRouting, Duration checkInterval) {
+            this(replyRouting, checkInterval, true);
         }
     }
 
-    private Dataplane(Environment place, Netlink route, Netlink netfilter, Tuning tuning) throws IOException {
-        this.place = place;
+    private Dataplane(Environment environment, Netlink route, Netlink netfilter, Tuning tuning) throws IOException {
+        this.environment = environment;
         this.route = route;
         this.netfilter = netfilter;
         periodicCheck = new PeriodicCheck(tuning.checkInterval(), this::checkForDrift);
-        settings = new KernelSettings(place.host(), place.savedSysctlsFile());
-        var encrypted = new EncryptedNetworks(place.host(), tuning.mayKernelEncrypt(), this::onDirectPeersChanged);
-        overlays = new Overlays(place, route, settings, encrypted);
+        settings = new KernelSettings(environment.host(), environment.savedSysctlsFile());
+        var encrypted = new EncryptedNetworks(environment.host(), tuning.mayKernelEncrypt(), this::onDirectPeersChanged);
+        overlays = new Overlays(environment, route, settings, encrypted);
         aliases = Ipv6Aliases.ofThisKernel(settings, tuning.replyRouting());
-        firewall = new HostFirewall(place, route, netfilter, settings);
+        firewall = new HostFirewall(environment, route, netfilter, settings);
         devices = createDevices();
-        Resolver resolver = Resolver.start(place.upstreamDnsServers());
+        Resolver resolver = Resolver.start(environment.upstreamDnsServers());
         probes = new HostProbes(resolver.watch());
-        tasks = new LocalTasks(resolver, tuning.replyRouting(), SavedDnsNames.loadAndDelete(place.dnsNamesFile()));
-        attachments = new TaskAttachments(place, devices, tasks, tuning.replyRouting(), netfilter, lock);
+        tasks = new LocalTasks(resolver, tuning.replyRouting(), SavedDnsNames.loadAndDelete(environment.dnsNamesFile()));
+        attachments = new TaskAttachments(environment, devices, tasks, tuning.replyRouting(), netfilter, lock);
         DriftCheck.Watches watches = new DriftCheck.Watches(
-                new NamespaceChanges(place.host().enter(KernelNotifications::ofLinksHere)),
+                new NamespaceChanges(environment.host().enter(KernelNotifications::ofLinksHere)),
                 new TableWatch(netfilter, false));
-        driftCheck = new DriftCheck(place, overlays, devices, attachments, watches);
-        peers = new PeerMonitor(place.host(), this::applyAgain);
+        driftCheck = new DriftCheck(environment, overlays, devices, attachments, watches);
+        peers = new PeerMonitor(environment.host(), this::applyAgain);
         hostNetworks = new HostNetworks(this, route, devices, attachments);
     }
 
     private TaskAttachments.Devices createDevices() throws IOException {
         Ipv6Forwarding ipv6 = new Ipv6Forwarding(route, settings);
-        GatewayBridge gateway = new GatewayBridge(route, settings, place.pools());
+        GatewayBridge gateway = new GatewayBridge(route, settings, environment.pools());
         Bridges bridges = new Bridges(route, settings, ipv6);
         ParentInterfaces parents = new ParentInterfaces(route);
         return new TaskAttachments.Devices(
@@ -182,22 +182,22 @@ public final class Dataplane implements Closeable {
                 bridges,
                 parents,
                 new VethPairs(route, overlays, gateway, bridges, parents),
-                new NodePorts(new PortReservations(place.host()), new HostTable(netfilter), gateway, bridges, firewall),
+                new NodePorts(new PortReservations(environment.host()), new HostTable(netfilter), gateway, bridges, firewall),
                 new TaskFilters(overlays, netfilter));
     }
 
     /// Opens a data plane and adopts the existing tasks. It changes nothing until [#apply].
-    public static Dataplane open(Environment place) throws IOException {
-        return open(place, new Tuning(ReplyRouting.ofThisKernel(), PeriodicCheck.PAUSE));
+    public static Dataplane open(Environment environment) throws IOException {
+        return open(environment, new Tuning(ReplyRouting.ofThisKernel(), PeriodicCheck.DEFAULT_INTERVAL));
     }
 
-    static Dataplane open(Environment place, Tuning tuning) throws IOException {
-        Files.createDirectories(place.namespacesDirectory());
-        Files.createDirectories(place.overlaysDirectory());
-        Files.createDirectories(place.plansDirectory());
-        Dataplane opened = new Dataplane(place, Netlink.route(place.host()), Netlink.netfilter(place.host()), tuning);
-        opened.adopt();
-        return opened;
+    static Dataplane open(Environment environment, Tuning tuning) throws IOException {
+        Files.createDirectories(environment.namespacesDirectory());
+        Files.createDirectories(environment.overlaysDirectory());
+        Files.createDirectories(environment.plansDirectory());
+        Dataplane dataplane = new Dataplane(environment, Netlink.route(environment.host()), Netlink.netfilter(environment.host()), tuning);
+        dataplane.adopt();
+        return dataplane;
     }
 
     /// Holds the lock until it is closed.
@@ -214,11 +214,11 @@ public final class Dataplane implements Closeable {
     private void adopt() throws IOException {
         attachments.reset(overlays.hasExistingNamespaces());
         devices.gateway().adopt();
-        for (Path file : listSorted(place.plansDirectory())) {
+        for (Path file : listSorted(environment.plansDirectory())) {
             String id = file.getFileName().toString();
             try {
                 TaskPlan plan = new TaskPlanFile(file).read();
-                tasks.add(plan, TaskNamespace.adopt(place.namespacesDirectory().resolve(id)), true);
+                tasks.add(plan, TaskNamespace.adopt(environment.namespacesDirectory().resolve(id)), true);
                 plan.gatewayAddress().ifPresent(address -> devices.gateway().adopt(address.address()));
                 devices.ports().adopt(plan);
             } catch (IOException | RuntimeException unusable) {
@@ -258,21 +258,21 @@ public final class Dataplane implements Closeable {
         attachments.configureAliases(found);
         attachments.endDeadConnections();
         removeOrphanedVethPairs();
-        matched.signalAll();
+        reconciled.signalAll();
         return recordProblems(found);
     }
 
     /// Compares the wanted with the actual configuration.
     ///
-    /// @param mending whether to repair differences
+    /// @param shouldRepair whether to repair differences
     /// @return the differences; empty while nothing is wanted
-    public List<Deviation> examine(boolean mending) throws IOException {
-        try (Deviations findings = Deviations.forFullCheck(mending)) {
+    public List<Deviation> examine(boolean shouldRepair) throws IOException {
+        try (Deviations findings = Deviations.forFullCheck(shouldRepair)) {
             Firewalld firewalld;
             try (var _ = lock()) {
                 firewall.examine(findings);
                 firewalld = firewall.firewalld();
-                if (mending) {
+                if (shouldRepair) {
                     repair(findings);
                 } else {
                     driftCheck.run(tasks, new ArrayList<>(), findings);
@@ -293,10 +293,10 @@ public final class Dataplane implements Closeable {
             List<String> _ = recordProblems(found);
         }
         findings.differences()
-                .forEach(each -> LOG.log(
+                .forEach(deviation -> LOG.log(
                         Level.WARNING,
                         () -> "network repaired where=\"%s\" what=\"%s\" found=\"%s\" desired=\"%s\""
-                                .formatted(each.where(), each.what(), each.found(), each.wanted())));
+                                .formatted(deviation.where(), deviation.what(), deviation.found(), deviation.wanted())));
     }
 
     /// Repairs what other programs have changed, if the kernel has notified of any change.
@@ -356,15 +356,15 @@ public final class Dataplane implements Closeable {
     }
 
     /// Adds conflicts with other programs, logs the new problems, and keeps all for [#problems].
-    List<String> recordProblems(List<String> found) throws IOException {
+    List<String> recordProblems(List<String> messages) throws IOException {
         List<BridgeNetwork> bridges = devices.bridges().desiredNetworks();
-        found.addAll(SubnetConflicts.problems(
+        messages.addAll(SubnetConflicts.problems(
                 route, SubnetConflicts.panalSubnets(attachments.state(), devices.gateway().subnet(), bridges)));
-        peers.problem().ifPresent(found::add);
-        found.stream()
+        peers.problem().ifPresent(messages::add);
+        messages.stream()
                 .filter(problem -> !problems.contains(problem))
                 .forEach(problem -> LOG.log(Level.WARNING, () -> "network problem=" + problem));
-        problems = List.copyOf(found);
+        problems = List.copyOf(messages);
         return problems;
     }
 
@@ -386,7 +386,7 @@ public final class Dataplane implements Closeable {
 
     /// The path of a task's namespace, even if it does not exist yet.
     public Path namespace(String taskId) {
-        return place.namespacesDirectory().resolve(taskId);
+        return environment.namespacesDirectory().resolve(taskId);
     }
 
     /// Waits until an overlay exists, or it is known why it cannot. In the second case, [#attach] reports the
@@ -400,7 +400,7 @@ public final class Dataplane implements Closeable {
                 if (left <= 0) {
                     return false;
                 }
-                left = matched.awaitNanos(left);
+                left = reconciled.awaitNanos(left);
             }
             return true;
         } catch (InterruptedException _) {
@@ -437,10 +437,10 @@ public final class Dataplane implements Closeable {
     /// first [#apply].
     ///
     /// @param service its key in [NetworkState#targets]; empty if it has none
-    /// @param isAdmin whether it has `NET_ADMIN`, and so may send under other addresses than its own
-    public void configureTaskFilters(String taskId, String service, boolean isAdmin) {
+    /// @param hasNetAdmin whether it has `NET_ADMIN`, and so may send under other addresses than its own
+    public void configureTaskFilters(String taskId, String service, boolean hasNetAdmin) {
         try (var _ = lock()) {
-            tasks.find(taskId).ifPresent(plan -> devices.filters().configureTask(plan, service, isAdmin));
+            tasks.find(taskId).ifPresent(plan -> devices.filters().configureTask(plan, service, hasNetAdmin));
             attachments.reconcileFilters();
         }
     }
@@ -457,14 +457,14 @@ public final class Dataplane implements Closeable {
     }
 
     /// Removes the networks of all other tasks, and what interrupted attaches have left.
-    public void detachAllExcept(Set<String> keep) throws IOException {
+    public void detachAllExcept(Set<String> taskIds) throws IOException {
         try (var _ = lock()) {
             for (TaskPlan plan : tasks.readyPlans()) {
-                if (!keep.contains(plan.task().taskId())) {
+                if (!taskIds.contains(plan.task().taskId())) {
                     detach(plan.task().taskId());
                 }
             }
-            for (Path directory : List.of(place.namespacesDirectory(), place.plansDirectory())) {
+            for (Path directory : List.of(environment.namespacesDirectory(), environment.plansDirectory())) {
                 for (Path file : listSorted(directory)) {
                     if (!tasks.contains(file.getFileName().toString())) {
                         attachments.removeFiles(file.getFileName().toString());
@@ -519,7 +519,7 @@ public final class Dataplane implements Closeable {
                 driftCheck;
                 periodicCheck;
                 peers) {
-            orders.ifPresent(last -> SavedDnsNames.save(last.overlays(), place.dnsNamesFile()));
+            orders.ifPresent(last -> SavedDnsNames.save(last.overlays(), environment.dnsNamesFile()));
             orders = Optional.empty();
             firewall.close();
             tasks.close();

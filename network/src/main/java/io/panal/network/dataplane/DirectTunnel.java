@@ -18,12 +18,12 @@ import java.util.Optional;
 ///
 /// @param inside a netlink socket in the overlay's namespace
 record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
-    static final String PORT = "vx1";
-    static final String IPSEC = "esp0";
+    static final String VXLAN_DEVICE = "vx1";
+    static final String IPSEC_DEVICE = "esp0";
     /// Bytes that the tunnel adds to an overlay's packet: Ethernet 14, VXLAN 8, UDP 8, IPv4 20.
-    private static final int INNER_BYTES = 50;
+    private static final int VXLAN_OVERHEAD_BYTES = 50;
 
-    private static final InetAddress ANYWHERE = InetAddress.ofLiteral("0.0.0.0");
+    private static final InetAddress DEFAULT_ROUTE_DESTINATION = InetAddress.ofLiteral("0.0.0.0");
 
     /// Configuration of both interfaces. Their aliases contain it, so that a difference is noticed.
     ///
@@ -39,17 +39,17 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
     /// @param host a netlink socket in the host's namespace, whose IPsec state they use
     /// @return the VXLAN interface, not yet a port of the bridge; empty if it is missing and may not be created now
     Optional<Links.Link> reconcile(Configuration desired, Netlink host, String where, Deviations findings) throws IOException {
-        boolean right = isInterfaceUpToDate(IPSEC, desired, desired.mtu() + INNER_BYTES) && isInterfaceUpToDate(PORT, desired, desired.mtu());
-        if (findings.reportUnless(right, where, "interface " + PORT, "not " + desired.interfaceAlias(), desired.interfaceAlias())) {
-            inside.send(Links.remove(PORT), Links.remove(IPSEC));
+        boolean right = isInterfaceUpToDate(IPSEC_DEVICE, desired, desired.mtu() + VXLAN_OVERHEAD_BYTES) && isInterfaceUpToDate(VXLAN_DEVICE, desired, desired.mtu());
+        if (findings.reportUnless(right, where, "interface " + VXLAN_DEVICE, "not " + desired.interfaceAlias(), desired.interfaceAlias())) {
+            inside.send(Links.remove(VXLAN_DEVICE), Links.remove(IPSEC_DEVICE));
             createIpsecInterface(desired, host);
             try (OpenDescriptor here = namespace.open()) {
                 inside.send(Links.vxlan(
-                        new Links.Vxlan(PORT, desired.vni(), desired.local(), desired.port(), desired.mtu(), here)));
+                        new Links.Vxlan(VXLAN_DEVICE, desired.vni(), desired.local(), desired.port(), desired.mtu(), here)));
             }
-            inside.send(Links.alias(Links.require(inside, PORT).index(), desired.interfaceAlias()));
+            inside.send(Links.alias(Links.require(inside, VXLAN_DEVICE).index(), desired.interfaceAlias()));
         }
-        return Links.find(inside, PORT);
+        return Links.find(inside, VXLAN_DEVICE);
     }
 
     private boolean isInterfaceUpToDate(String name, Configuration desired, int mtu) throws IOException {
@@ -62,14 +62,14 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
         String temporary = "panal" + desired.vni();
         host.send(Links.remove(temporary), Links.ipsec(temporary, KernelEncryption.interfaceId(desired.vni())));
         try (OpenDescriptor here = namespace.open()) {
-            host.send(Links.move(Links.require(host, temporary).index(), IPSEC, here));
+            host.send(Links.move(Links.require(host, temporary).index(), IPSEC_DEVICE, here));
         }
-        int index = Links.require(inside, IPSEC).index();
+        int index = Links.require(inside, IPSEC_DEVICE).index();
         inside.send(
-                Links.mtu(index, desired.mtu() + INNER_BYTES),
+                Links.mtu(index, desired.mtu() + VXLAN_OVERHEAD_BYTES),
                 Links.up(index),
                 Routes.addAddress(index, desired.local(), 32),
-                Routes.connectedRoute(index, desired.local(), ANYWHERE, 0),
+                Routes.connectedRoute(index, desired.local(), DEFAULT_ROUTE_DESTINATION, 0),
                 Links.alias(index, desired.interfaceAlias()));
     }
 }

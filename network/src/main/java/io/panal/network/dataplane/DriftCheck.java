@@ -18,29 +18,29 @@ final class DriftCheck implements Closeable {
     /// Changes within this time are handled together, because each check compares everything.
     private static final Duration BATCH_WINDOW = Duration.ofSeconds(1);
 
-    private final Dataplane.Environment place;
+    private final Dataplane.Environment environment;
     private final Overlays overlays;
     private final TaskAttachments.Devices devices;
     private final TaskAttachments attachments;
     private final Watches watches;
     /// Whether something has changed since the last successful check.
-    private boolean hasChanged;
+    private boolean isRepairPending;
     /// Why the last repair failed; empty if it succeeded.
-    private String failure = "";
+    private String lastFailureMessage = "";
     private boolean closed;
     /// When this node last changed something itself, by [System#nanoTime].
-    private volatile long ownChange = System.nanoTime() - BATCH_WINDOW.toNanos();
+    private volatile long lastOwnChangeNanos = System.nanoTime() - BATCH_WINDOW.toNanos();
 
     /// What tells of changes in the host's namespace.
     record Watches(NamespaceChanges links, TableWatch tables) {}
 
     DriftCheck(
-            Dataplane.Environment place,
+            Dataplane.Environment environment,
             Overlays overlays,
             TaskAttachments.Devices devices,
             TaskAttachments attachments,
             Watches watches) {
-        this.place = place;
+        this.environment = environment;
         this.overlays = overlays;
         this.devices = devices;
         this.attachments = attachments;
@@ -49,7 +49,7 @@ final class DriftCheck implements Closeable {
 
     /// Compares the kernel with the wanted state, and repairs what can be repaired separately. Until a state or a
     /// network of this host is known, it looks only for a table that somebody has loaded.
-    void run(LocalTasks tasks, List<String> found, Deviations findings) throws IOException {
+    void run(LocalTasks tasks, List<String> problems, Deviations findings) throws IOException {
         if (!hasDesiredState()) {
             checkTable(findings);
             return;
@@ -58,20 +58,20 @@ final class DriftCheck implements Closeable {
             devices.enableForwarding(findings);
         }
         if (attachments.state().isPresent()) {
-            overlays.reconcile(attachments.state().get(), tasks, found, findings);
+            overlays.reconcile(attachments.state().get(), tasks, problems, findings);
         }
-        attachments.state().ifPresent(state -> devices.filters().reconcile(state, tasks, found, findings));
+        attachments.state().ifPresent(state -> devices.filters().reconcile(state, tasks, problems, findings));
         if (isGatewayDesired()) {
             devices.gateway().reconcile(overlaySubnets(), findings);
         }
-        attachments.reconcileAliasRoutes(found, findings);
-        devices.bridges().reconcile(found, findings);
-        devices.parents().reconcile(found, findings);
+        attachments.reconcileAliasRoutes(problems, findings);
+        devices.bridges().reconcile(problems, findings);
+        devices.parents().reconcile(problems, findings);
         List<TaskPlan> plans = tasks.readyPlans();
-        watches.links().reconcileIfChanged(plans, found, findings, () -> devices.vethPairs().reconcile(plans, place, found, findings));
+        watches.links().reconcileIfChanged(plans, problems, findings, () -> devices.vethPairs().reconcile(plans, environment, problems, findings));
         checkTable(findings);
         if (findings.isDeep() && attachments.mayReplaceTable()) {
-            tasks.reconcileNamespaces(attachments::outboundRoutes, found, findings);
+            tasks.reconcileNamespaces(attachments::outboundRoutes, problems, findings);
         }
     }
 
@@ -114,7 +114,7 @@ final class DriftCheck implements Closeable {
 
     /// Whether this node has changed nothing itself for a while.
     boolean isIdle() {
-        return System.nanoTime() - ownChange > BATCH_WINDOW.toNanos();
+        return System.nanoTime() - lastOwnChangeNanos > BATCH_WINDOW.toNanos();
     }
 
     /// Prepares for an own change. It first repairs and reports what other programs have changed, because the own
@@ -128,27 +128,27 @@ final class DriftCheck implements Closeable {
 
     /// Notes that this node changes something itself.
     void recordOwnChange() {
-        ownChange = System.nanoTime();
+        lastOwnChangeNanos = System.nanoTime();
     }
 
     /// Repairs if anything has changed since the last check. The next check repeats a failed repair.
     void check(LocalTasks tasks, Repair repair) {
         try {
-            hasChanged |=
+            isRepairPending |=
                     !closed && (hasDesiredState() ? hasChanged(tasks) : watches.tables().hasChanged());
-            if (hasChanged && !closed) {
+            if (isRepairPending && !closed) {
                 try (Deviations findings = Deviations.forDriftRepair()) {
                     repair.run(findings);
                 }
-                hasChanged = false;
-                failure = "";
+                isRepairPending = false;
+                lastFailureMessage = "";
             }
         } catch (IOException refused) {
             String reason = String.valueOf(refused.getMessage());
-            if (!reason.equals(failure)) {
+            if (!reason.equals(lastFailureMessage)) {
                 LOG.log(Level.WARNING, () -> "could not repair the network, trying again reason=" + reason);
             }
-            failure = reason;
+            lastFailureMessage = reason;
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 /// Only the address's owner can find that out: other nodes just see that this node answers irregularly.
 final class DuplicateAddressCheck implements Closeable {
     /// [PeerMonitor] begins a round every two seconds; every fifth of them sends a probe.
-    private static final int ROUNDS = 5;
+    private static final int ROUNDS_PER_PROBE = 5;
 
     private static final System.Logger LOG = System.getLogger(DuplicateAddressCheck.class.getName());
 
@@ -35,7 +35,7 @@ final class DuplicateAddressCheck implements Closeable {
 
     /// Begins a round. Every fifth round sends an ARP probe.
     void beginRound() {
-        round = (round + 1) % ROUNDS;
+        round = (round + 1) % ROUNDS_PER_PROBE;
         if (round == 0 && address.orElse(InetAddress.getLoopbackAddress()) instanceof Inet4Address local) {
             try {
                 probes = ArpProbes.send(host, local);

@@ -36,13 +36,13 @@ final class EncryptedNetworks implements Closeable {
     }
 
     /// Sets the node's addresses. If they have changed, all networks must be started again.
-    void setLocal(EncryptionLink.LocalEndpoint from) throws IOException {
-        boolean right = local.filter(from::equals).isPresent()
+    void setLocal(EncryptionLink.LocalEndpoint addresses) throws IOException {
+        boolean isUpToDate = local.filter(addresses::equals).isPresent()
                 && link.filter(EncryptionLink::isOpen).isPresent();
-        if (!right) {
+        if (!isUpToDate) {
             close();
         }
-        local = Optional.of(from);
+        local = Optional.of(addresses);
     }
 
     boolean isActive(String network) {
@@ -111,11 +111,11 @@ final class EncryptedNetworks implements Closeable {
 
     /// Removes a network that is no longer on this node.
     ///
-    /// @param byKernel whether the kernel may still have keys of it, also from an earlier daemon
-    void remove(String network, int vni, boolean byKernel) throws IOException {
+    /// @param mayHaveKernelKeys whether the kernel may still have keys of it, also from an earlier daemon
+    void remove(String network, int vni, boolean mayHaveKernelKeys) throws IOException {
         if (link.isPresent()) {
             link.get().remove(network, vni);
-        } else if (byKernel) {
+        } else if (mayHaveKernelKeys) {
             try (KernelEncryption earlier = KernelEncryption.open(host)) {
                 earlier.removeAll(vni);
             }

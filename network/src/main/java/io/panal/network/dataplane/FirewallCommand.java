@@ -17,22 +17,22 @@ final class FirewallCommand {
 
     /// @return what it printed
     /// @throws IOException if it failed
-    static String run(NetworkNamespace host, List<String> words) throws IOException {
+    static String run(NetworkNamespace host, List<String> command) throws IOException {
         List<String> all = new ArrayList<>(List.of("timeout", TIMEOUT_SECONDS, "nsenter", "--net=" + host.path()));
-        all.addAll(words);
+        all.addAll(command);
         Process process = new ProcessBuilder(all)
                 .redirectErrorStream(true)
                 .redirectInput(new File("/dev/null"))
                 .start();
         try (InputStream out = process.getInputStream()) {
-            String said = new String(out.readAllBytes(), StandardCharsets.UTF_8);
+            String output = new String(out.readAllBytes(), StandardCharsets.UTF_8);
             int status = process.waitFor();
             if (status != 0) {
-                throw new IOException("%s ended with status %d: %s".formatted(words.getFirst(), status, said.strip()));
+                throw new IOException("%s ended with status %d: %s".formatted(command.getFirst(), status, output.strip()));
             }
-            return said;
+            return output;
         } catch (InterruptedException _) {
-            throw Interrupts.failure(words.getFirst() + " was interrupted");
+            throw Interrupts.failure(command.getFirst() + " was interrupted");
         }
     }
 }

@@ -33,15 +33,15 @@ final class FirewallTable {
     static final int MARK = 0x02000000;
 
     private static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.INET, "panal_firewall");
-    private static final int BEFORE_OTHERS = -400;
-    private static final int AFTER_OTHERS = 1000;
+    private static final int PRIORITY_BEFORE_OTHERS = -400;
+    private static final int PRIORITY_AFTER_OTHERS = 1000;
     private static final int VRRP = 112;
 
     /// ICMP, ESP, ICMPv6 and VRRP.
     private static final List<Integer> PROTOCOLS_OF_NODES = List.of(1, 50, 58, VRRP);
 
     /// Also begins the names of the bridges of `panal machine`, which need their way out like containers.
-    private static final String BRIDGES = "panal-";
+    private static final String BRIDGE_NAME_PREFIX = "panal-";
 
     private final Netlink netlink;
     private Optional<FirewallOpenings> written = Optional.empty();
@@ -136,9 +136,9 @@ final class FirewallTable {
         addInput(table, desired);
         addForwarding(table, desired);
         desired.vxlanPort().ifPresent(port -> addTunnelGuards(table, desired, port));
-        table.chain("after_input", "filter", Nftables.Hook.INPUT, AFTER_OTHERS);
+        table.chain("after_input", "filter", Nftables.Hook.INPUT, PRIORITY_AFTER_OTHERS);
         table.rule("after_input", unmark());
-        table.chain("after_forward", "filter", Nftables.Hook.FORWARD, AFTER_OTHERS);
+        table.chain("after_forward", "filter", Nftables.Hook.FORWARD, PRIORITY_AFTER_OTHERS);
         table.rule("after_forward", unmark());
     }
 
@@ -149,7 +149,7 @@ final class FirewallTable {
         for (Expression[] node : List.of(isNode(false, 12), isNode(false, 16), isNode(true, 8), isNode(true, 24))) {
             table.rule("tunnel_of_container", all(node, group(Expression.drop())));
         }
-        table.chain("forwarded_tunnels", "filter", Nftables.Hook.FORWARD, AFTER_OTHERS);
+        table.chain("forwarded_tunnels", "filter", Nftables.Hook.FORWARD, PRIORITY_AFTER_OTHERS);
         table.chain("masqueraded_tunnel");
         for (String device : desired.containerDevices()) {
             table.rule(
@@ -168,7 +168,7 @@ final class FirewallTable {
         table.rule("forwarded_tunnels", all(isProtocol(VRRP), group(Expression.goTo("vrrp"))));
         // To any address, because a node may have some that it has not reported.
         table.rule("masqueraded_tunnel", Expression.drop());
-        table.chain("after_nat", "filter", Nftables.Hook.POSTROUTING, AFTER_OTHERS);
+        table.chain("after_nat", "filter", Nftables.Hook.POSTROUTING, PRIORITY_AFTER_OTHERS);
         table.rule(
                 "after_nat",
                 all(
@@ -185,7 +185,7 @@ final class FirewallTable {
         for (int protocol : PROTOCOLS_OF_NODES) {
             table.rule("from_nodes", all(isProtocol(protocol), markAndAccept()));
         }
-        table.chain("before_input", "filter", Nftables.Hook.INPUT, BEFORE_OTHERS);
+        table.chain("before_input", "filter", Nftables.Hook.INPUT, PRIORITY_BEFORE_OTHERS);
         table.rule("before_input", unmark());
         for (PortScope scope : PortScope.values()) {
             table.set(
@@ -211,7 +211,7 @@ final class FirewallTable {
     /// Marks what containers send, the answers to it, and connections to published ports.
     private static void addForwarding(Nftables table, FirewallOpenings desired) {
         table.chain("to_containers");
-        table.chain("before_forward", "filter", Nftables.Hook.FORWARD, BEFORE_OTHERS);
+        table.chain("before_forward", "filter", Nftables.Hook.FORWARD, PRIORITY_BEFORE_OTHERS);
         table.rule("before_forward", unmark());
         // Docker's rules decide who reaches the unpublished ports of its containers.
         for (String device : desired.dockerBridges()) {
@@ -219,11 +219,11 @@ final class FirewallTable {
                     "before_forward",
                     all(
                             outgoing(true, device),
-                            hasBits(Expression.Connection.STATE, Expression.STATE_KNOWN, false),
+                            hasBits(Expression.Connection.STATE, Expression.STATE_ESTABLISHED_OR_RELATED, false),
                             group(Expression.accept())));
         }
-        table.rule("before_forward", all(Expression.incomingByAny(BRIDGES), markAndAccept()));
-        table.rule("to_containers", all(Expression.outgoingByAny(BRIDGES), markAndAccept()));
+        table.rule("before_forward", all(Expression.incomingByAny(BRIDGE_NAME_PREFIX), markAndAccept()));
+        table.rule("to_containers", all(Expression.outgoingByAny(BRIDGE_NAME_PREFIX), markAndAccept()));
         for (String device : desired.devices()) {
             table.rule("before_forward", all(incoming(true, device), markAndAccept()));
             table.rule("to_containers", all(outgoing(true, device), markAndAccept()));
@@ -231,7 +231,7 @@ final class FirewallTable {
         // The host's table decides which of these packets pass.
         desired.direct().forEach(device -> table.rule("before_forward", all(outgoing(true, device), markAndAccept())));
         for (Expression[] expected : List.of(
-                hasBits(Expression.Connection.STATE, Expression.STATE_KNOWN, true),
+                hasBits(Expression.Connection.STATE, Expression.STATE_ESTABLISHED_OR_RELATED, true),
                 hasBits(Expression.Connection.STATUS, Expression.STATUS_DESTINATION_CHANGED, true))) {
             table.rule("before_forward", all(expected, group(Expression.goTo("to_containers"))));
         }

@@ -28,7 +28,7 @@ final class Firewalld {
 
     private final NetworkNamespace host;
     private final ReentrantLock lock = new ReentrantLock();
-    private final AtomicBoolean isPending = new AtomicBoolean();
+    private final AtomicBoolean isReconcilePending = new AtomicBoolean();
     /// Empty while firewalld does not run, or may not be changed.
     private volatile Optional<FirewallOpenings> desired = Optional.empty();
 
@@ -56,8 +56,8 @@ final class Firewalld {
 
     /// Changes during the wait for the lock are made together.
     void reconcileAsync() {
-        if (isPending.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("firewalld").start(() -> reconcile(Deviations.forUpdate(), () -> isPending.set(false)));
+        if (isReconcilePending.compareAndSet(false, true)) {
+            Thread.ofVirtual().name("firewalld").start(() -> reconcile(Deviations.forUpdate(), () -> isReconcilePending.set(false)));
         }
     }
 
@@ -66,10 +66,10 @@ final class Firewalld {
         reconcile(findings, () -> applied = List.of());
     }
 
-    private void reconcile(Deviations findings, Runnable first) {
+    private void reconcile(Deviations findings, Runnable onLocked) {
         lock.lock();
         try {
-            first.run();
+            onLocked.run();
             Optional<FirewallOpenings> now = desired;
             if (now.isPresent()) {
                 reconcileFiles(FirewalldFile.of(now.get()), findings);
@@ -119,8 +119,8 @@ final class Firewalld {
 
     private void reconcileRuntime(FirewalldFile file, Deviations findings) throws IOException {
         FirewalldFile.Kind kind = file.kind();
-        String object = "--%s=%s".formatted(kind.word, file.name());
-        String listed = runFirewallCmd(List.of(object, kind.listing));
+        String object = "--%s=%s".formatted(kind.keyword, file.name());
+        String listed = runFirewallCmd(List.of(object, kind.listOption));
         Set<String> running = kind == FirewalldFile.Kind.POLICY
                 ? new TreeSet<>(listed.strip().lines().toList())
                 : splitWords(listed);
@@ -128,12 +128,12 @@ final class Firewalld {
         List<String> removals = new ArrayList<>();
         file.items().keySet().stream()
                 .filter(item -> !running.contains(item))
-                .forEach(item -> additions.add("--add-%s=%s".formatted(kind.item, item)));
+                .forEach(item -> additions.add("--add-%s=%s".formatted(kind.itemKeyword, item)));
         running.stream()
                 .filter(item -> !file.items().containsKey(item))
-                .forEach(item -> removals.add("--remove-%s=%s".formatted(kind.item, item)));
+                .forEach(item -> removals.add("--remove-%s=%s".formatted(kind.itemKeyword, item)));
         String found = "%d missing, %d added".formatted(additions.size(), removals.size());
-        String what = "firewalld's %s %s".formatted(kind.word, file.name());
+        String what = "firewalld's %s %s".formatted(kind.keyword, file.name());
         if (findings.reportUnless(additions.isEmpty() && removals.isEmpty(), "node", what, found, "as in its file")) {
             // One call cannot both add and remove entries.
             for (List<String> changes : List.of(additions, removals)) {

@@ -27,16 +27,16 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         IPSET("ipset", "ipsets", "entry", "--get-entries"),
         POLICY("policy", "policies", "rich-rule", "--list-rich-rules");
 
-        final String word;
+        final String keyword;
         final String directory;
-        final String item;
-        final String listing;
+        final String itemKeyword;
+        final String listOption;
 
-        Kind(String word, String directory, String item, String listing) {
-            this.word = word;
+        Kind(String keyword, String directory, String itemKeyword, String listOption) {
+            this.keyword = keyword;
             this.directory = directory;
-            this.item = item;
-            this.listing = listing;
+            this.itemKeyword = itemKeyword;
+            this.listOption = listOption;
         }
     }
 
@@ -51,7 +51,7 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
                 .append(head)
                 .append('\n');
         items.values().forEach(item -> text.append("  ").append(item).append('\n'));
-        return text.append("</%s>\n".formatted(kind.word)).toString();
+        return text.append("</%s>\n".formatted(kind.keyword)).toString();
     }
 
     /// Like Docker's zone. The pattern covers a new network from its first packet on.
@@ -64,15 +64,15 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         return new FirewalldFile(Kind.ZONE, PREFIX, "<zone target=\"ACCEPT\">", items);
     }
 
-    private static FirewalldFile nodeIpset(FirewallOpenings desired, int version) {
+    private static FirewalldFile nodeIpset(FirewallOpenings desired, int ipVersion) {
         Map<String, String> items = new TreeMap<>();
         desired.nodes().stream()
-                .filter(node -> (node instanceof Inet6Address) == (version == 6))
+                .filter(node -> (node instanceof Inet6Address) == (ipVersion == 6))
                 .map(Cidr::formatAddress)
                 .forEach(node -> items.put(node, "<entry>%s</entry>".formatted(node)));
         String head = "<ipset type=\"hash:ip\"><option name=\"family\" value=\"%s\"/>"
-                .formatted(version == 6 ? "inet6" : "inet");
-        return new FirewalldFile(Kind.IPSET, POLICY + version, head, items);
+                .formatted(ipVersion == 6 ? "inet6" : "inet");
+        return new FirewalldFile(Kind.IPSET, POLICY + ipVersion, head, items);
     }
 
     private static FirewalldFile policy(FirewallOpenings desired) {

@@ -31,7 +31,7 @@ final class ForeignFirewalls {
     private final Netlink netfilter;
     private final TableWatch tables;
     /// The kernel does not notify of changes to the tables of iptables-legacy.
-    private List<LegacyIptables.TableFingerprint> legacy = List.of();
+    private List<LegacyIptables.TableFingerprint> legacyTableShapes = List.of();
 
     /// A chain that drops Panal's packets.
     ///
@@ -52,14 +52,14 @@ final class ForeignFirewalls {
 
     /// Whether another program has changed a table since the last [#reset].
     boolean hasChanged() throws IOException {
-        return tables.hasChanged() || !legacy.equals(host.enter(LegacyIptables::readFingerprints));
+        return tables.hasChanged() || !legacyTableShapes.equals(host.enter(LegacyIptables::readFingerprints));
     }
 
     /// Notes that the tables are about to be compared.
     void reset() throws IOException {
         boolean _ = tables.hasChanged();
         tables.reset();
-        legacy = host.enter(LegacyIptables::readFingerprints);
+        legacyTableShapes = host.enter(LegacyIptables::readFingerprints);
     }
 
     /// All base chains at the input and forward hooks.
@@ -82,19 +82,19 @@ final class ForeignFirewalls {
     /// A drop of everything that Panal does not override. An administrator whose rule names Panal before it
     /// knows that.
     private static Optional<BlockingChain> findDeliberateDrop(FilterChain chain) {
-        boolean isKnown = chain.rulesBeforeDefaultDrop().stream()
+        boolean isAcknowledged = chain.rulesBeforeDefaultDrop().stream()
                 .takeWhile(rule -> !rule.dropsIpv4())
                 .anyMatch(rule -> rule.text().contains("panal"));
-        String cure = "Panal does not override its drop; before that, accept what shall pass in a rule with `panal`"
+        String remedy = "Panal does not override its drop; before that, accept what shall pass in a rule with `panal`"
                 + " in its comment (see \"Your own drops\" in the manual)";
-        if (isKnown) {
+        if (isAcknowledged) {
             return Optional.empty();
         }
         return chain.findChainDroppingIpv4()
                 .or(() -> mayHaveRule(chain)
                         ? Optional.empty()
                         : Optional.of(chain.defaultPath().getLast()))
-                .map(name -> new BlockingChain(chain.name().withChain(name), chain.hook(), cure, false));
+                .map(name -> new BlockingChain(chain.name().withChain(name), chain.hook(), remedy, false));
     }
 
     /// Of iptables-legacy, a purge of the package cleans only the base chains.
@@ -181,7 +181,7 @@ final class ForeignFirewalls {
         }
     }
 
-    private void replaceLegacyRule(FilterChain.Name name, List<FilterChain.Rule> panalRules, Optional<Integer> place)
+    private void replaceLegacyRule(FilterChain.Name name, List<FilterChain.Rule> panalRules, Optional<Integer> position)
             throws IOException {
         String mark = "0x%1$x/0x%1$x".formatted(FirewallTable.MARK);
         List<String> rule =
@@ -190,9 +190,9 @@ final class ForeignFirewalls {
         for (int i = 0; i < panalRules.size(); i++) {
             String _ = runLegacyIptables(name.family(), concat(List.of("-D", name.chain()), rule));
         }
-        if (place.isPresent()) {
+        if (position.isPresent()) {
             String _ =
-                    runLegacyIptables(name.family(), concat(List.of("-I", name.chain(), Integer.toString(place.get() + 1)), rule));
+                    runLegacyIptables(name.family(), concat(List.of("-I", name.chain(), Integer.toString(position.get() + 1)), rule));
         }
     }
 

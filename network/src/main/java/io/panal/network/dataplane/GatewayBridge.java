@@ -20,21 +20,21 @@ import java.util.Set;
 /// Tasks reach the host over it, but not each other. Unless a user has chosen its subnet, it gets the first free one
 /// of the host's address pools.
 final class GatewayBridge {
-    static final String MARK = "panal gateway";
+    static final String INTERFACE_ALIAS = "panal gateway";
 
     private final Netlink host;
     private final BridgeDevice device;
     private final AddressPools pools;
-    private final Set<InetAddress> used = new HashSet<>();
+    private final Set<InetAddress> allocatedAddresses = new HashSet<>();
     private Optional<Cidr> address = Optional.empty();
     /// The address that a user has chosen, if any.
-    private Optional<Cidr> chosen = Optional.empty();
-    private int last = 1;
+    private Optional<Cidr> userDefinedAddress = Optional.empty();
+    private int lastAllocatedHostNumber = 1;
 
     GatewayBridge(Netlink host, KernelSettings settings, AddressPools pools) {
         this.host = host;
         this.pools = pools;
-        this.device = new BridgeDevice(host, settings, new BridgeDevice.Name("node", HostTable.GATEWAY, MARK), true);
+        this.device = new BridgeDevice(host, settings, new BridgeDevice.Name("node", HostTable.GATEWAY, INTERFACE_ALIAS), true);
     }
 
     /// Reads the address of a bridge that an earlier daemon has created; changes nothing.
@@ -49,7 +49,7 @@ final class GatewayBridge {
     /// @param avoid subnets that its own must not overlap
     void reconcile(List<Cidr> avoid, Deviations findings) throws IOException {
         adopt();
-        Optional<Cidr> known = address.or(() -> chosen);
+        Optional<Cidr> known = address.or(() -> userDefinedAddress);
         Cidr gateway = known.isPresent() ? known.get() : findFreeSubnet(avoid);
         device.reconcile(List.of(gateway), 0, findings);
         address = Optional.of(gateway);
@@ -57,13 +57,13 @@ final class GatewayBridge {
 
     /// Creates the bridge with an address that a user has chosen. [#remove] then keeps it.
     void createUserDefined(Cidr gateway) throws IOException {
-        chosen = Optional.of(gateway);
+        userDefinedAddress = Optional.of(gateway);
         reconcile(List.of(), Deviations.forUpdate());
     }
 
     /// Removes the bridge even if a user has chosen its address.
     void forceRemove() throws IOException {
-        chosen = Optional.empty();
+        userDefinedAddress = Optional.empty();
         remove();
     }
 
@@ -91,10 +91,10 @@ final class GatewayBridge {
         int size = 1 << (32 - gateway.prefix());
         int network = ByteBuffer.wrap(gateway.address().getAddress()).getInt() & -size;
         for (int tried = 0; tried < size; tried++) {
-            last = last + 1 >= size - 1 ? 2 : last + 1;
+            lastAllocatedHostNumber = lastAllocatedHostNumber + 1 >= size - 1 ? 2 : lastAllocatedHostNumber + 1;
             InetAddress candidate = InetAddress.getByAddress(
-                    ByteBuffer.allocate(4).putInt(network + last).array());
-            if (!candidate.equals(gateway.address()) && used.add(candidate)) {
+                    ByteBuffer.allocate(4).putInt(network + lastAllocatedHostNumber).array());
+            if (!candidate.equals(gateway.address()) && allocatedAddresses.add(candidate)) {
                 return new Cidr(candidate, gateway.prefix());
             }
         }
@@ -103,14 +103,14 @@ final class GatewayBridge {
 
     /// Reserves the address of a task that an earlier daemon has attached.
     void adopt(InetAddress taken) {
-        used.add(taken);
+        allocatedAddresses.add(taken);
         int hostBits =
                 address.map(address -> (1 << (32 - address.prefix())) - 1).orElse(0);
-        last = Math.max(last, ByteBuffer.wrap(taken.getAddress()).getInt() & hostBits);
+        lastAllocatedHostNumber = Math.max(lastAllocatedHostNumber, ByteBuffer.wrap(taken.getAddress()).getInt() & hostBits);
     }
 
     void release(InetAddress taken) {
-        used.remove(taken);
+        allocatedAddresses.remove(taken);
     }
 
     /// Connects a namespace to the bridge by a new veth pair.
@@ -123,8 +123,8 @@ final class GatewayBridge {
 
     /// Removes the bridge, if Panal has created it and no user has chosen its address.
     void remove() throws IOException {
-        used.clear();
-        if (chosen.isEmpty()) {
+        allocatedAddresses.clear();
+        if (userDefinedAddress.isEmpty()) {
             device.remove();
             address = Optional.empty();
         }

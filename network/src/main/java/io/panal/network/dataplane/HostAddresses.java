@@ -16,14 +16,14 @@ import java.util.stream.Stream;
 /// The addresses and subnets that a host uses: those of its interfaces, and the destinations of its routes.
 public final class HostAddresses {
     /// A router may have a route for each network of the internet.
-    private static final int MOST_SUBNETS = 2000;
+    private static final int SUBNETS_MAX = 2000;
 
-    private static final int MOST_ADDRESSES = 256;
+    private static final int ADDRESSES_MAX = 256;
 
-    private static final Set<String> OWN_LINKS = Set.of("lo", HostTable.INGRESS);
+    private static final Set<String> IGNORED_INTERFACES = Set.of("lo", HostTable.INGRESS);
 
     /// The kernel has no mark for them that both families share.
-    private static final Set<InetAddress> MOVING = ConcurrentHashMap.newKeySet();
+    private static final Set<InetAddress> MOVING_ADDRESSES = ConcurrentHashMap.newKeySet();
 
     private HostAddresses() {}
 
@@ -32,7 +32,7 @@ public final class HostAddresses {
     public static List<String> nonSwarmSubnets() throws IOException {
         try (Netlink here = Netlink.routeHere()) {
             Set<Integer> ownLinks = Links.list(here).stream()
-                    .filter(link -> OWN_LINKS.contains(link.name()))
+                    .filter(link -> IGNORED_INTERFACES.contains(link.name()))
                     .map(Links.Link::index)
                     .collect(Collectors.toSet());
             Stream<Cidr> addresses = Routes.addresses(here).stream()
@@ -46,7 +46,7 @@ public final class HostAddresses {
                     .map(Cidr::toString)
                     .distinct()
                     .sorted()
-                    .limit(MOST_SUBNETS)
+                    .limit(SUBNETS_MAX)
                     .toList();
         }
     }
@@ -59,7 +59,7 @@ public final class HostAddresses {
                     .map(held -> Cidr.formatAddress(held.address()))
                     .distinct()
                     .sorted()
-                    .limit(MOST_ADDRESSES)
+                    .limit(ADDRESSES_MAX)
                     .toList();
         }
     }
@@ -69,7 +69,7 @@ public final class HostAddresses {
         List<Routes.LinkAddress> all = Routes.addresses(here);
         Set<Integer> outer = Links.list(here).stream()
                 .filter(link -> !link.name().startsWith("panal")
-                        && !link.alias().startsWith(BridgeDevice.OURS)
+                        && !link.alias().startsWith(BridgeDevice.ALIAS_PREFIX)
                         && !HostNetworks.isDockerBridgeName(link.name()))
                 .map(Links.Link::index)
                 .collect(Collectors.toSet());
@@ -82,12 +82,12 @@ public final class HostAddresses {
 
     /// Whether an address of this host stays here, so that the node may be known by it.
     public static boolean isPermanent(InetAddress address) {
-        return !MOVING.contains(address);
+        return !MOVING_ADDRESSES.contains(address);
     }
 
     /// Notes whether keepalived may put an address on this host.
     public static void setMoving(InetAddress address, boolean isMoving) {
-        boolean _ = isMoving ? MOVING.add(address) : MOVING.remove(address);
+        boolean _ = isMoving ? MOVING_ADDRESSES.add(address) : MOVING_ADDRESSES.remove(address);
     }
 
     /// All addresses and route destinations, in a new list.

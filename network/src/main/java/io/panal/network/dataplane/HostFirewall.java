@@ -32,29 +32,29 @@ import java.util.stream.Stream;
 final class HostFirewall {
     private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
 
-    private final Dataplane.Environment place;
+    private final Dataplane.Environment environment;
     private final Netlink route;
     private final KernelSettings settings;
     private final FirewallTable table;
-    private final ForeignFirewalls others;
+    private final ForeignFirewalls foreignFirewalls;
     private final Firewalld firewalld;
-    private final Map<Purpose, Integer> listeners = new EnumMap<>(Purpose.class);
-    private SavedState known;
+    private final Map<Purpose, Integer> listenerPorts = new EnumMap<>(Purpose.class);
+    private SavedState savedState;
     /// The addresses of [SavedState#nodes].
     private Set<InetAddress> nodes;
     /// Whether a leader has told this daemon who the nodes are.
     private boolean hasOrders;
 
-    private List<String> ofDocker = List.of();
+    private List<String> dockerBridges = List.of();
     /// What [#familiesToRestrict] was at the last repair.
-    private List<Nftables.Family> guarded = List.of();
+    private List<Nftables.Family> restrictedFamilies = List.of();
 
     private volatile boolean isOpenRouter;
     private boolean isPermitted;
     private boolean hasFirewalld;
     private boolean isExamined;
     private boolean isClosed;
-    private List<ForeignFirewalls.BlockingChain> closed = List.of();
+    private List<ForeignFirewalls.BlockingChain> blockingChains = List.of();
     private Optional<String> failure = Optional.empty();
     private volatile List<String> problems = List.of();
 
@@ -73,15 +73,15 @@ final class HostFirewall {
     }
 
     /// Changes nothing yet.
-    HostFirewall(Dataplane.Environment place, Netlink route, Netlink netfilter, KernelSettings settings) throws IOException {
-        this.place = place;
+    HostFirewall(Dataplane.Environment environment, Netlink route, Netlink netfilter, KernelSettings settings) throws IOException {
+        this.environment = environment;
         this.route = route;
         this.settings = settings;
         table = new FirewallTable(netfilter);
-        others = new ForeignFirewalls(place.host(), netfilter);
-        firewalld = new Firewalld(place.host());
-        known = read(place.firewallStateFile());
-        nodes = parseAddresses(known.nodes());
+        foreignFirewalls = new ForeignFirewalls(environment.host(), netfilter);
+        firewalld = new Firewalld(environment.host());
+        savedState = read(environment.firewallStateFile());
+        nodes = parseAddresses(savedState.nodes());
     }
 
     private static SavedState read(Path file) throws IOException {
@@ -110,60 +110,60 @@ final class HostFirewall {
     void onOrders(Optional<NetworkState> state) throws IOException {
         hasOrders = state.isPresent();
         List<String> addresses = state.map(NetworkState::trustedNodeAddresses).orElse(List.of());
-        if (!addresses.equals(known.nodes())) {
+        if (!addresses.equals(savedState.nodes())) {
             nodes = parseAddresses(addresses);
         }
         saveAndApply(new SavedState(
-                addresses, state.map(NetworkState::dataPathPort), known.devices(), known.relayed(), known.direct()));
+                addresses, state.map(NetworkState::dataPathPort), savedState.devices(), savedState.relayed(), savedState.direct()));
     }
 
     void setForwarding(List<String> devices, List<String> direct, List<HostPortKey> relayed) throws IOException {
-        saveAndApply(new SavedState(known.nodes(), known.tunnels(), devices, relayed, direct));
+        saveAndApply(new SavedState(savedState.nodes(), savedState.tunnels(), devices, relayed, direct));
     }
 
     private void saveAndApply(SavedState next) throws IOException {
-        if (!next.equals(known)) {
-            known = next;
-            Path complete = place.firewallStateFile().resolveSibling("firewall.new");
+        if (!next.equals(savedState)) {
+            savedState = next;
+            Path complete = environment.firewallStateFile().resolveSibling("firewall.new");
             Files.write(complete, Codec.BINARY.write(next));
-            Files.move(complete, place.firewallStateFile(), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(complete, environment.firewallStateFile(), StandardCopyOption.ATOMIC_MOVE);
         }
         table.reconcile(desiredOpenings());
         update();
     }
 
     void setListenerPort(Purpose purpose, Optional<Integer> port) {
-        port.ifPresentOrElse(number -> listeners.put(purpose, number), () -> listeners.remove(purpose));
+        port.ifPresentOrElse(number -> listenerPorts.put(purpose, number), () -> listenerPorts.remove(purpose));
         update();
     }
 
     private FirewallOpenings desiredOpenings() {
         List<HostPortKey> forNodes = new ArrayList<>();
-        known.tunnels().ifPresent(port -> {
+        savedState.tunnels().ifPresent(port -> {
             forNodes.add(new HostPortKey(Protocol.UDP, port, ""));
             forNodes.add(new HostPortKey(Protocol.UDP, NetworkState.encryptionPort(port), ""));
             Stream.of(Purpose.MANAGER, Purpose.TRANSFER)
-                    .forEach(each -> listenerPort(each).ifPresent(forNodes::add));
+                    .forEach(purpose -> listenerPort(purpose).ifPresent(forNodes::add));
         });
-        Set<HostPortKey> forAll = new HashSet<>(known.relayed());
+        Set<HostPortKey> forAll = new HashSet<>(savedState.relayed());
         Stream.of(Purpose.INVITATION, Purpose.USERS, Purpose.HTTP, Purpose.HTTPS)
-                .forEach(each -> listenerPort(each).ifPresent(forAll::add));
+                .forEach(purpose -> listenerPort(purpose).ifPresent(forAll::add));
         // Managers that wait for a leader to name the nodes could not elect one.
-        if (!hasOrders || listeners.containsKey(Purpose.INVITATION)) {
+        if (!hasOrders || listenerPorts.containsKey(Purpose.INVITATION)) {
             listenerPort(Purpose.MANAGER).ifPresent(forAll::add);
         }
-        List<String> dockers = known.devices().isEmpty() && known.tunnels().isEmpty() ? List.of() : ofDocker;
-        return new FirewallOpenings(known.devices(), known.direct(), dockers, nodes, forNodes, forAll, known.tunnels());
+        List<String> dockers = savedState.devices().isEmpty() && savedState.tunnels().isEmpty() ? List.of() : dockerBridges;
+        return new FirewallOpenings(savedState.devices(), savedState.direct(), dockers, nodes, forNodes, forAll, savedState.tunnels());
     }
 
     private Optional<HostPortKey> listenerPort(Purpose purpose) {
-        return Optional.ofNullable(listeners.get(purpose)).map(port -> new HostPortKey(Protocol.TCP, port, ""));
+        return Optional.ofNullable(listenerPorts.get(purpose)).map(port -> new HostPortKey(Protocol.TCP, port, ""));
     }
 
     /// Follows a change of what is wanted.
     private void update() {
         attempt(() -> {
-            if (!isExamined || !guarded.equals(familiesToRestrict())) {
+            if (!isExamined || !restrictedFamilies.equals(familiesToRestrict())) {
                 repair();
             }
             table.reconcile(desiredOpenings());
@@ -173,11 +173,11 @@ final class HostFirewall {
     /// Repairs what other programs have changed, and repeats what has failed.
     void check() {
         attempt(() -> {
-            boolean hasFailed = failure.isPresent() || closed.stream().anyMatch(ForeignFirewalls.BlockingChain::hasFailed);
+            boolean hasFailed = failure.isPresent() || blockingChains.stream().anyMatch(ForeignFirewalls.BlockingChain::hasFailed);
             if (hasFailed
-                    || others.hasChanged()
-                    || isPermitted != Files.exists(place.permission())
-                    || !guarded.equals(familiesToRestrict())) {
+                    || foreignFirewalls.hasChanged()
+                    || isPermitted != Files.exists(environment.permission())
+                    || !restrictedFamilies.equals(familiesToRestrict())) {
                 repair();
             }
         });
@@ -211,22 +211,22 @@ final class HostFirewall {
         try (Deviations findings = Deviations.forDriftRepair()) {
             examine(findings);
             findings.differences()
-                    .forEach(each -> LOG.log(
+                    .forEach(deviation -> LOG.log(
                             Level.INFO,
-                            () -> "firewall changed what=\"%s\" found=\"%s\"".formatted(each.what(), each.found())));
+                            () -> "firewall changed what=\"%s\" found=\"%s\"".formatted(deviation.what(), deviation.found())));
         }
     }
 
     /// Compares Panal's table and its rules in other chains with what is wanted.
     void examine(Deviations findings) throws IOException {
         isExamined = true;
-        boolean mayChange = Files.exists(place.permission());
+        boolean mayChange = Files.exists(environment.permission());
         if (findings.shouldRepair()) {
-            others.reset();
+            foreignFirewalls.reset();
             isPermitted = mayChange;
-            guarded = familiesToRestrict();
+            restrictedFamilies = familiesToRestrict();
             // Docker changes its rules after it has created a bridge.
-            ofDocker = Links.list(route).stream()
+            dockerBridges = Links.list(route).stream()
                     .map(Links.Link::name)
                     .filter(HostNetworks::isDockerBridgeName)
                     .sorted()
@@ -236,10 +236,10 @@ final class HostFirewall {
         if (findings.shouldRepair()) {
             table.reconcile(desiredOpenings());
         }
-        List<FilterChain> chains = others.readChains();
+        List<FilterChain> chains = foreignFirewalls.readChains();
         failure = Optional.empty();
         if (restrictForwarding(chains, mayChange, findings)) {
-            chains = others.readChains();
+            chains = foreignFirewalls.readChains();
         }
         List<FilterChain> ofFirewalld = chains.stream()
                 .filter(chain -> isOfFirewalld(chain) && chain.dropsByDefault())
@@ -247,8 +247,8 @@ final class HostFirewall {
         List<FilterChain> rest =
                 chains.stream().filter(chain -> !isOfFirewalld(chain)).toList();
         hasFirewalld = !ofFirewalld.isEmpty();
-        closed = mayChange
-                ? others.reconcileAcceptRules(rest, findings)
+        blockingChains = mayChange
+                ? foreignFirewalls.reconcileAcceptRules(rest, findings)
                 : Stream.concat(
                                 rest.stream().flatMap(chain -> ForeignFirewalls.findBlocking(chain).stream()),
                                 ofFirewalld.stream()
@@ -260,7 +260,7 @@ final class HostFirewall {
 
     /// The families that this host forwards only because a daemon has switched that on.
     private List<Nftables.Family> familiesToRestrict() throws IOException {
-        Set<String> changed = place.mayRoute() ? Set.of() : settings.modifiedNames();
+        Set<String> changed = environment.mayRoute() ? Set.of() : settings.modifiedNames();
         return Stream.of(Nftables.Family.IPV4, Nftables.Family.IPV6)
                 .filter(family -> changed.contains(
                         (family == Nftables.Family.IPV4 ? TaskAttachments.FORWARDING : Ipv6Forwarding.FORWARDING)
@@ -281,7 +281,7 @@ final class HostFirewall {
         }
         try {
             for (Nftables.Family family : open) {
-                others.dropForwarded(family, findings);
+                foreignFirewalls.dropForwarded(family, findings);
             }
         } catch (IOException failed) {
             failure = Optional.of("the host forwards the packets of untrusted clients: " + failed.getMessage());
@@ -327,11 +327,11 @@ final class HostFirewall {
         problems = List.copyOf(found);
     }
 
-    private List<String> blockedTrafficMessages(Nftables.Hook hook, String what) {
-        return closed.stream()
+    private List<String> blockedTrafficMessages(Nftables.Hook hook, String trafficDescription) {
+        return blockingChains.stream()
                 .filter(chain -> chain.hook() == hook)
                 .map(chain ->
-                        "the firewall's %s blocks %s: %s".formatted(chain.name().displayName(), what, chain.remedy()))
+                        "the firewall's %s blocks %s: %s".formatted(chain.name().displayName(), trafficDescription, chain.remedy()))
                 .toList();
     }
 

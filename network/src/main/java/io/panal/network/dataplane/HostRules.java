@@ -21,19 +21,19 @@ import java.util.List;
 
 /// The rules of the host's table, except the elements of its maps. Start at [#add].
 final class HostRules {
-    private static final int SOURCE4 = 12;
-    static final int DESTINATION4 = 16;
-    private static final int SOURCE6 = 8;
-    static final int DESTINATION6 = 24;
+    private static final int IPV4_SOURCE_OFFSET = 12;
+    static final int IPV4_DESTINATION_OFFSET = 16;
+    private static final int IPV6_SOURCE_OFFSET = 8;
+    static final int IPV6_DESTINATION_OFFSET = 24;
     /// Docker's swarm redirects a port at priority -100 even if it could not open it; the later rule would win.
-    private static final int BEFORE_IPTABLES = -101;
+    private static final int DNAT_PRIORITY = -101;
 
     private HostRules() {}
 
     /// Adds all sets, maps and chains to an empty table.
-    static void add(Nftables table, HostTable.RuleInputs entry) {
-        table.chain("arriving", "nat", Nftables.Hook.PREROUTING, BEFORE_IPTABLES);
-        table.chain("own", "nat", Nftables.Hook.OUTPUT, BEFORE_IPTABLES);
+    static void add(Nftables table, HostTable.RuleInputs inputs) {
+        table.chain("arriving", "nat", Nftables.Hook.PREROUTING, DNAT_PRIORITY);
+        table.chain("own", "nat", Nftables.Hook.OUTPUT, DNAT_PRIORITY);
         // A nat chain sees only the first packet of each connection.
         table.chain("refuse", "nat", Nftables.Hook.INPUT, 100);
         // Otherwise a route would give the tasks of internal networks a way outside.
@@ -41,20 +41,20 @@ final class HostRules {
                 "arriving",
                 all(incoming(true, HostTable.INGRESS), AntiSpoofingRules.isFromRoutedTask(), group(Expression.drop())));
         // With br_netfilter this hook comes before the kernel's own check.
-        table.rule("arriving", all(inSubnet(DESTINATION6, Cidr.of("::1/128")), group(Expression.drop())));
+        table.rule("arriving", all(inSubnet(IPV6_DESTINATION_OFFSET, Cidr.of("::1/128")), group(Expression.drop())));
         for (PortScope scope : PortScope.values()) {
             addMaps(table, scope);
-            addPublishing(table, scope, entry.ipv6());
+            addPublishing(table, scope, inputs.ipv6());
         }
-        addMeshSource(table, entry);
-        if (!entry.ingress().isEmpty()) {
+        addMeshSource(table, inputs);
+        if (!inputs.ingress().isEmpty()) {
             table.chain("returning", "filter", Nftables.Hook.PREROUTING, -150);
-            entry.ingress().forEach(subnet -> addReturnMark(table, subnet));
+            inputs.ingress().forEach(subnet -> addReturnMark(table, subnet));
         }
         addMasquerading(table);
         addFilters(table);
-        BridgeRules.add(table, entry.networks());
-        entry.tunnels().ifPresent(port -> addTunnelExceptions(table, port));
+        BridgeRules.add(table, inputs.networks());
+        inputs.tunnels().ifPresent(port -> addTunnelExceptions(table, port));
     }
 
     private static void addMaps(Nftables table, PortScope scope) {
@@ -99,7 +99,7 @@ final class HostRules {
         return all(
                 isFamily(Expression.FAMILY_IPV6),
                 group(
-                        Expression.load(Expression.Base.NETWORK, SOURCE6, 16, FIRST),
+                        Expression.load(Expression.Base.NETWORK, IPV6_SOURCE_OFFSET, 16, FIRST),
                         Expression.notEqual(FIRST, Cidr.of("::1/128").address().getAddress()),
                         Expression.and(FIRST, linkLocal.mask()),
                         Expression.notEqual(FIRST, linkLocal.address().getAddress())));
@@ -107,8 +107,8 @@ final class HostRules {
 
     /// Chooses the source address of redirected connections. It remains the client's own,
     /// except for clients on this host.
-    private static void addMeshSource(Nftables table, HostTable.RuleInputs entry) {
-        addLocalClients(table, entry);
+    private static void addMeshSource(Nftables table, HostTable.RuleInputs inputs) {
+        addLocalClients(table, inputs);
         table.chain("entering", "nat", Nftables.Hook.POSTROUTING, 95);
         table.rule(
                 "entering",
@@ -116,7 +116,7 @@ final class HostRules {
                         hasBits(Expression.Connection.STATUS, Expression.STATUS_DESTINATION_CHANGED, false),
                         group(Expression.accept())));
         List<Expression[]> localClients = new ArrayList<>(List.of(fromLoopback(), incoming(true, HostTable.INGRESS)));
-        entry.networks().subnets().forEach(subnet -> localClients.add(fromSubnet(subnet)));
+        inputs.networks().subnets().forEach(subnet -> localClients.add(fromSubnet(subnet)));
         for (Expression[] client : localClients) {
             table.rule("entering", all(client, group(Expression.goTo("local_clients"))));
         }
@@ -124,19 +124,19 @@ final class HostRules {
 
     /// Containers and programs of this host connect with this host's address, because their own are unknown
     /// elsewhere.
-    private static void addLocalClients(Nftables table, HostTable.RuleInputs entry) {
+    private static void addLocalClients(Nftables table, HostTable.RuleInputs inputs) {
         table.chain("local_clients");
-        for (String device : entry.networks().devices()) {
+        for (String device : inputs.networks().devices()) {
             table.rule("local_clients", all(outgoing(true, device), group(Expression.masquerade())));
         }
         // A swarm of one node may advertise 127.0.0.1, to which a task could not reply.
-        if (entry.address() instanceof Inet4Address && !entry.address().isLoopbackAddress()) {
+        if (inputs.address() instanceof Inet4Address && !inputs.address().isLoopbackAddress()) {
             table.rule(
                     "local_clients",
                     all(
                             outgoing(true, HostTable.INGRESS),
                             group(
-                                    Expression.load(entry.address().getAddress(), FIRST),
+                                    Expression.load(inputs.address().getAddress(), FIRST),
                                     Expression.newSource(Expression.FAMILY_IPV4, FIRST))));
         }
         // The rule before changes only IPv4 packets, or only IPv6 packets; this one handles the
@@ -151,7 +151,7 @@ final class HostRules {
                 "returning",
                 all(
                         incoming(true, HostTable.INGRESS),
-                        inSubnet(DESTINATION4, ingress),
+                        inSubnet(IPV4_DESTINATION_OFFSET, ingress),
                         hasBits(Expression.Connection.STATUS, Expression.STATUS_SOURCE_CHANGED, false),
                         group(
                                 Expression.load(Expression.Connection.DIRECTION, FIRST),
@@ -183,7 +183,7 @@ final class HostRules {
         // Most packets belong to known connections and need no further rule.
         table.rule(
                 "forwarded",
-                all(hasBits(Expression.Connection.STATE, Expression.STATE_KNOWN, true), group(Expression.accept())));
+                all(hasBits(Expression.Connection.STATE, Expression.STATE_ESTABLISHED_OR_RELATED, true), group(Expression.accept())));
         table.rule(
                 "forwarded",
                 all(
@@ -236,7 +236,7 @@ final class HostRules {
     /// By address instead of interface: with br_netfilter, packets between ports of a bridge have no incoming
     /// interface.
     private static Expression[] fromSubnet(Cidr subnet) {
-        return inSubnet(subnet.isIpv6() ? SOURCE6 : SOURCE4, subnet);
+        return inSubnet(subnet.isIpv6() ? IPV6_SOURCE_OFFSET : IPV4_SOURCE_OFFSET, subnet);
     }
 
     /// @param offset the offset of the address in the IP header

@@ -48,8 +48,8 @@ final class HostTable {
 
     private final Netlink netlink;
     private final Set<String> chains = new HashSet<>();
-    private Map<HostPortKey, List<Target>> written = new TreeMap<>();
-    private Optional<RuleInputs> entry = Optional.empty();
+    private Map<HostPortKey, List<Target>> writtenPorts = new TreeMap<>();
+    private Optional<RuleInputs> writtenInputs = Optional.empty();
     private boolean isRemoved;
 
     HostTable(Netlink netlink) {
@@ -116,13 +116,13 @@ final class HostTable {
     ///
     /// @param ports the tasks behind each port; an empty list rejects connections
     /// @return the ports that lead to a task now and did not before
-    Set<HostPortKey> reconcile(RuleInputs desiredEntry, Map<HostPortKey, List<Target>> ports) throws IOException {
+    Set<HostPortKey> reconcile(RuleInputs inputs, Map<HostPortKey, List<Target>> ports) throws IOException {
         Nftables change = new Nftables(Nftables.Family.INET, TABLE);
         Set<String> newChains = new HashSet<>();
-        Map<HostPortKey, List<Target>> before = written;
-        boolean isNewTable = !entry.equals(Optional.of(desiredEntry));
+        Map<HostPortKey, List<Target>> before = writtenPorts;
+        boolean isNewTable = !writtenInputs.equals(Optional.of(inputs));
         if (isNewTable) {
-            HostRules.add(change.recreateTable(), desiredEntry);
+            HostRules.add(change.recreateTable(), inputs);
             before = new TreeMap<>();
         } else {
             newChains.addAll(chains);
@@ -136,12 +136,12 @@ final class HostTable {
                 unpublish(change, key, old);
             }
             if (now != null && !now.equals(old)) {
-                publish(change, key, now, new Chains(newChains, desiredEntry.ipv6()));
+                publish(change, key, now, new Chains(newChains, inputs.ipv6()));
             }
         }
         invalidate();
         change.commit(netlink);
-        entry = Optional.of(desiredEntry);
+        writtenInputs = Optional.of(inputs);
         Set<HostPortKey> opened = new TreeSet<>();
         for (Map.Entry<HostPortKey, List<Target>> port : ports.entrySet()) {
             if (!port.getValue().isEmpty()
@@ -149,7 +149,7 @@ final class HostTable {
                 opened.add(port.getKey());
             }
         }
-        written = new TreeMap<>(ports);
+        writtenPorts = new TreeMap<>(ports);
         chains.clear();
         chains.addAll(newChains);
         return opened;
@@ -160,8 +160,8 @@ final class HostTable {
         if (isRemoved) {
             return existsInKernel() ? Optional.of("left over") : Optional.empty();
         }
-        Optional<RuleInputs> lastEntry = entry;
-        Map<HostPortKey, List<Target>> ports = written;
+        Optional<RuleInputs> lastEntry = writtenInputs;
+        Map<HostPortKey, List<Target>> ports = writtenPorts;
         return lastEntry.isEmpty()
                 ? Optional.empty()
                 : check.difference(netlink, TABLE_ID, other -> new HostTable(other).reconcile(lastEntry.get(), ports));
@@ -169,7 +169,7 @@ final class HostTable {
 
     /// The addresses and ports of all targets.
     Set<InetSocketAddress> backendAddresses() {
-        return written.values().stream()
+        return writtenPorts.values().stream()
                 .flatMap(List::stream)
                 .flatMap(target -> Stream.concat(Stream.of(target.address()), target.ipv6().stream())
                         .map(address -> new InetSocketAddress(address, target.port())))
@@ -182,7 +182,7 @@ final class HostTable {
 
     /// Makes the next match write the whole table, and the next removal look for one.
     void invalidate() {
-        entry = Optional.empty();
+        writtenInputs = Optional.empty();
         isRemoved = false;
     }
 
@@ -192,8 +192,8 @@ final class HostTable {
             new Nftables(Nftables.Family.INET, TABLE).removeTable().commit(netlink);
         }
         isRemoved = true;
-        entry = Optional.empty();
-        written = new TreeMap<>();
+        writtenInputs = Optional.empty();
+        writtenPorts = new TreeMap<>();
         chains.clear();
     }
 

@@ -26,12 +26,12 @@ import java.util.stream.Collectors;
 /// Others are dropped, not refused: another node may learn of a new port first, and TCP tries again.
 final class IngressPorts {
     private static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.INET, "panal_ports");
-    private static final int BEFORE_REDIRECTS = -110;
+    private static final int PRIORITY_BEFORE_DNAT = -110;
 
     private final TaskPlan plan;
     private final TaskEndpoint endpoint;
     private final SetTable table;
-    private Set<HostPortKey> open = Set.of();
+    private Set<HostPortKey> openPorts = Set.of();
     private Set<SetTable.Member> members = Set.of();
 
     IngressPorts(Netlink netfilter, TaskPlan plan, TaskEndpoint endpoint) throws IOException {
@@ -43,7 +43,7 @@ final class IngressPorts {
     private void addRules(Nftables rules) {
         rules.set("open", Nftables.Type.PROTOCOL, Nftables.Type.PORT);
         // A nat chain sees only the first packet of each connection.
-        rules.chain("arriving", "nat", Nftables.Hook.PREROUTING, BEFORE_REDIRECTS);
+        rules.chain("arriving", "nat", Nftables.Hook.PREROUTING, PRIORITY_BEFORE_DNAT);
         rules.rule("arriving", all(Expression.incoming(false, endpoint.device()), group(Expression.accept())));
         Expression[] isOpen = all(PortScope.ALL.portKey(), group(Expression.isInSet("open", FIRST)));
         Optional<Cidr> named = plan.hostnameAddresses().stream()
@@ -60,19 +60,19 @@ final class IngressPorts {
         rules.rule("arriving", Expression.drop());
     }
 
-    /// @param ofService the ports to which nodes send the connections of the task's service
-    void reconcile(Set<HostPortKey> ofService, OverlayNetwork ingress, Deviations findings) throws IOException {
-        Set<HostPortKey> desired = new HashSet<>(ofService);
+    /// @param servicePorts the ports to which nodes send the connections of the task's service
+    void reconcile(Set<HostPortKey> servicePorts, OverlayNetwork ingress, Deviations findings) throws IOException {
+        Set<HostPortKey> desired = new HashSet<>(servicePorts);
         plan.task()
                 .hostPorts()
                 .forEach(port ->
                         HostPortKey.of(port.protocol(), port.targetPort(), "").ifPresent(desired::add));
-        if (!desired.containsAll(open) && !isBackend(ingress)) {
+        if (!desired.containsAll(openPorts) && !isBackend(ingress)) {
             // The task is about to stop, and other nodes may not know yet.
-            desired.addAll(open);
+            desired.addAll(openPorts);
         }
-        if (!desired.equals(open)) {
-            open = desired;
+        if (!desired.equals(openPorts)) {
+            openPorts = desired;
             members = desired.stream()
                     .map(port -> SetTable.Member.of("open", port.mapKey()))
                     .collect(Collectors.toSet());

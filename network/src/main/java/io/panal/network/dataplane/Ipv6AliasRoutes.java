@@ -26,10 +26,10 @@ final class Ipv6AliasRoutes {
     private final KernelSettings settings;
     private final Ipv6Forwarding forwarding;
     /// The configured neighbour entries by interface.
-    private final Map<String, Set<InetAddress>> configured = new HashMap<>();
+    private final Map<String, Set<InetAddress>> configuredNeighbours = new HashMap<>();
 
     /// The subnets that have routes, by the interface's index.
-    private Map<Integer, List<Cidr>> routed = Map.of();
+    private Map<Integer, List<Cidr>> routedSubnets = Map.of();
 
     Ipv6AliasRoutes(Netlink host, KernelSettings settings, Ipv6Forwarding forwarding) {
         this.host = host;
@@ -75,7 +75,7 @@ final class Ipv6AliasRoutes {
     /// The kernel adds only the route to the subnet of the host's own alias.
     private void addRoutes(Cidr hostAddress, List<Cidr> subnets) throws IOException {
         Optional<Links.Link> link = subnets.isEmpty() ? Optional.empty() : Links.find(host, HostTable.INGRESS);
-        if (link.isEmpty() || routed.equals(Map.of(link.get().index(), subnets))) {
+        if (link.isEmpty() || routedSubnets.equals(Map.of(link.get().index(), subnets))) {
             return;
         }
         for (Cidr subnet : subnets) {
@@ -83,7 +83,7 @@ final class Ipv6AliasRoutes {
             host.send(Routes.connectedRoute(
                     link.get().index(), Ipv6Aliases.of(hostAddress.address()), aliases.address(), aliases.prefix()));
         }
-        routed = Map.of(link.get().index(), subnets);
+        routedSubnets = Map.of(link.get().index(), subnets);
     }
 
     /// Adds a new task of the ingress network on this host.
@@ -92,7 +92,7 @@ final class Ipv6AliasRoutes {
         if (link.isPresent()) {
             InetAddress alias = Ipv6Aliases.of(task);
             host.send(Neighbours.addNeighbour(link.get().index(), alias));
-            Optional.ofNullable(configured.get(HostTable.INGRESS)).ifPresent(others -> others.add(alias));
+            Optional.ofNullable(configuredNeighbours.get(HostTable.INGRESS)).ifPresent(others -> others.add(alias));
         }
     }
 
@@ -113,7 +113,7 @@ final class Ipv6AliasRoutes {
     /// Reports only missing entries that were configured before, because tasks start and end between two checks.
     private void reconcileNeighbours(Links.Link link, Set<InetAddress> aliases, Deviations findings) throws IOException {
         NeighbourEntries entries = new NeighbourEntries(host, "node");
-        Set<InetAddress> before = configured.getOrDefault(link.name(), aliases);
+        Set<InetAddress> before = configuredNeighbours.getOrDefault(link.name(), aliases);
         if (findings.isDeep()) {
             entries.reconcileNeighbours(link.index(), before, findings);
         }
@@ -121,7 +121,7 @@ final class Ipv6AliasRoutes {
             if (!findings.isDeep() || !before.equals(aliases)) {
                 entries.reconcileNeighbours(link.index(), aliases, Deviations.forUpdate());
             }
-            configured.put(link.name(), aliases);
+            configuredNeighbours.put(link.name(), aliases);
         }
     }
 

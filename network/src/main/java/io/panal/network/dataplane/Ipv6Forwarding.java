@@ -15,8 +15,8 @@ import java.util.Optional;
 /// interface that accepted them is first set to accept them always, and so are interfaces that appear later.
 final class Ipv6Forwarding {
     static final KernelSettings.Setting FORWARDING = new KernelSettings.Setting("ipv6/conf/all/forwarding", "1");
-    private static final String ACCEPTS = "1";
-    private static final String ACCEPTS_ALWAYS = "2";
+    private static final String ACCEPT_RA_UNLESS_FORWARDING = "1";
+    private static final String ACCEPT_RA_ALWAYS = "2";
 
     private final Netlink host;
     private final KernelSettings settings;
@@ -40,9 +40,9 @@ final class Ipv6Forwarding {
         for (Links.Link link : Links.list(host)) {
             String name = "ipv6/conf/" + link.name() + "/accept_ra";
             if (link.master() == 0
-                    && !link.alias().startsWith(BridgeDevice.OURS)
-                    && settings.read(name).equals(Optional.of(ACCEPTS))) {
-                accepting.add(new KernelSettings.Setting(name, ACCEPTS_ALWAYS));
+                    && !link.alias().startsWith(BridgeDevice.ALIAS_PREFIX)
+                    && settings.read(name).equals(Optional.of(ACCEPT_RA_UNLESS_FORWARDING))) {
+                accepting.add(new KernelSettings.Setting(name, ACCEPT_RA_ALWAYS));
             }
         }
         return accepting;

@@ -46,18 +46,18 @@ final class LocalTasks implements Closeable {
     private final Map<String, Task> tasks = new LinkedHashMap<>();
     private final Map<String, TaskPlan> preparing = new HashMap<>();
     private final VirtualAddresses services = new VirtualAddresses();
-    private final StaleConnectionCleaner deadEndpoints = new StaleConnectionCleaner();
+    private final StaleConnectionCleaner connectionCleaner = new StaleConnectionCleaner();
     private NameTable names = NameTable.EMPTY;
     private Map<Endpoint, EndpointOwner> lastEndpoints = Map.of();
     /// Whether connections from before this daemon's start have been checked.
-    private boolean checkedEarlier;
+    private boolean hasCheckedInheritedConnections;
 
     /// Answer queries until the first state comes.
-    private SavedDnsNames earlier;
+    private SavedDnsNames previousNames;
 
-    LocalTasks(Resolver resolver, ReplyRouting replyRouting, SavedDnsNames earlier) {
-        this.earlier = earlier;
-        resolver.setNames(names.withSavedNames(earlier));
+    LocalTasks(Resolver resolver, ReplyRouting replyRouting, SavedDnsNames previousNames) {
+        this.previousNames = previousNames;
+        resolver.setNames(names.withSavedNames(previousNames));
         this.resolver = resolver;
         this.replyRouting = replyRouting;
     }
@@ -199,7 +199,7 @@ final class LocalTasks implements Closeable {
     /// @param outboundRoutes gives a task's outbound routes
     void reconcileNamespaces(
             Function<TaskPlan, Optional<TaskNamespace.OutboundRoutes>> outboundRoutes,
-            List<String> found,
+            List<String> problems,
             Deviations findings) {
         for (Task task : tasks.values()) {
             TaskPlan plan = task.plan();
@@ -216,7 +216,7 @@ final class LocalTasks implements Closeable {
                     }
                 }
             } catch (IOException failure) {
-                found.add("could not check the network of task %s: %s"
+                problems.add("could not check the network of task %s: %s"
                         .formatted(plan.task().taskId(), failure.getMessage()));
             }
         }
@@ -224,18 +224,18 @@ final class LocalTasks implements Closeable {
 
     void updateDnsNames(Optional<NetworkState> state, List<HostNetwork> hostNetworks) {
         names = names.next(state.map(NetworkState::overlays).orElse(List.of()), hostNetworks, plans());
-        earlier = state.isPresent() ? SavedDnsNames.NONE : earlier;
-        resolver.setNames(names.withSavedNames(earlier));
+        previousNames = state.isPresent() ? SavedDnsNames.NONE : previousNames;
+        resolver.setNames(names.withSavedNames(previousNames));
     }
 
-    void reconcileServices(NetworkState state, List<String> found) {
+    void reconcileServices(NetworkState state, List<String> problems) {
         Map<String, ServiceBackends> byNetwork = services.backendsByNetwork(state);
         BackendChains.DifferenceCache differences = new BackendChains.DifferenceCache();
         for (Task task : tasks.values()) {
             try {
                 reconcileServices(byNetwork, differences, task);
             } catch (IOException failure) {
-                found.add("task %s cannot reach services: %s"
+                problems.add("task %s cannot reach services: %s"
                         .formatted(task.plan().task().taskId(), failure.getMessage()));
             }
         }
@@ -256,10 +256,10 @@ final class LocalTasks implements Closeable {
                 .toList();
         Set<InetAddress> opened = task.services().reconcile(backends, differences);
         if (!opened.isEmpty()) {
-            deadEndpoints.deleteMisdirected(Map.of(
+            connectionCleaner.deleteMisdirected(Map.of(
                     task.conntrackTable(),
-                    each -> each.isUntranslated()
-                            && opened.contains(each.destination().getAddress())));
+                    connection -> connection.isUntranslated()
+                            && opened.contains(connection.destination().getAddress())));
         }
     }
 
@@ -277,29 +277,29 @@ final class LocalTasks implements Closeable {
                 .collect(Collectors.toSet());
         if (!ports.isEmpty()) {
             Set<InetSocketAddress> present = servers.get();
-            deadEndpoints.deleteMisdirected(Map.of(
+            connectionCleaner.deleteMisdirected(Map.of(
                     host,
-                    each -> each.protocol() == Protocol.UDP.number()
-                            && ports.contains(each.destination().getPort())
-                            && (each.isUntranslated() || (each.isRedirected() && !present.contains(each.server())))));
+                    connection -> connection.protocol() == Protocol.UDP.number()
+                            && ports.contains(connection.destination().getPort())
+                            && (connection.isUntranslated() || (connection.isRedirected() && !present.contains(connection.server())))));
         }
     }
 
     /// Configures [IPv6 aliases][Ipv6Aliases] in all tasks that IPv6 clients can reach.
     ///
-    /// @param haveReturned whether the aliases were missing for a while
+    /// @param wereReenabled whether the aliases were missing for a while
     void configureAliases(
             Function<TaskPlan, Optional<TaskNamespace.OutboundRoutes>> outboundRoutes,
-            boolean haveReturned,
-            List<String> found) {
+            boolean wereReenabled,
+            List<String> problems) {
         for (Task task : tasks.values()) {
             Optional<TaskNamespace.OutboundRoutes> routes = outboundRoutes.apply(task.plan());
             try {
                 if (routes.isPresent()) {
-                    task.namespace().configureAlias(routes.get(), haveReturned);
+                    task.namespace().configureAlias(routes.get(), wereReenabled);
                 }
             } catch (IOException failure) {
-                found.add("published ports do not work over IPv6 for task %s: %s"
+                problems.add("published ports do not work over IPv6 for task %s: %s"
                         .formatted(task.plan().task().taskId(), failure.getMessage()));
             }
         }
@@ -307,8 +307,8 @@ final class LocalTasks implements Closeable {
 
     /// Gives tasks behind published ports the routes to all entry nodes, if replies need them
     /// ([ReplyRouting#ROUTES]).
-    void reconcileReplyRoutes(NetworkState state, List<String> found) {
-        state.ingress().ifPresent(ingress -> addIngressSubnetRoutes(ingress, found));
+    void reconcileReplyRoutes(NetworkState state, List<String> problems) {
+        state.ingress().ifPresent(ingress -> addIngressSubnetRoutes(ingress, problems));
         if (replyRouting == ReplyRouting.HOOK || state.ingress().isEmpty()) {
             return;
         }
@@ -321,7 +321,7 @@ final class LocalTasks implements Closeable {
                 try {
                     task.namespace().reconcileReplyRoutes(entries);
                 } catch (IOException failure) {
-                    found.add("published ports do not work through all nodes for task %s: %s"
+                    problems.add("published ports do not work through all nodes for task %s: %s"
                             .formatted(task.plan().task().taskId(), failure.getMessage()));
                 }
             }
@@ -329,7 +329,7 @@ final class LocalTasks implements Closeable {
     }
 
     /// The ingress network grows, and proxies on the nodes in its new subnets need answers too.
-    private void addIngressSubnetRoutes(OverlayNetwork ingress, List<String> found) {
+    private void addIngressSubnetRoutes(OverlayNetwork ingress, List<String> problems) {
         List<Cidr> subnets = ingress.subnets().stream()
                 .map(subnet -> Cidr.of(subnet.cidr()))
                 .filter(subnet -> !subnet.isIpv6())
@@ -342,7 +342,7 @@ final class LocalTasks implements Closeable {
                     task.namespace().addSubnets(endpoint.get(), subnets);
                 }
             } catch (IOException failure) {
-                found.add("routes do not work through all nodes for %s: %s"
+                problems.add("routes do not work through all nodes for %s: %s"
                         .formatted(task.plan().owner(), failure.getMessage()));
             }
         }
@@ -373,22 +373,22 @@ final class LocalTasks implements Closeable {
                             removed.computeIfAbsent(table, _ -> new HashSet<>()).add(endpoint.address()));
         });
         Map<StaleConnectionCleaner.ConntrackTable, Predicate<InetAddress>> addresses = new HashMap<>();
-        removed.forEach((table, each) -> addresses.put(table, each::contains));
-        if (state.isPresent() && !checkedEarlier) {
-            checkedEarlier = true;
+        removed.forEach((table, deadAddresses) -> addresses.put(table, deadAddresses::contains));
+        if (state.isPresent() && !hasCheckedInheritedConnections) {
+            hasCheckedInheritedConnections = true;
             for (OverlayNetwork overlay : state.get().overlays()) {
                 Predicate<InetAddress> unused = unassignedAddressFilter(overlay, endpoints.keySet());
                 conntrackTables(overlay.id(), overlay.ingress(), host)
                         .forEach(table -> addresses.merge(table, unused, Predicate::or));
             }
         }
-        deadEndpoints.endConnections(addresses);
+        connectionCleaner.endConnections(addresses);
     }
 
     /// The conntrack tables with connections to endpoints of a network.
     private List<StaleConnectionCleaner.ConntrackTable> conntrackTables(
-            String networkId, boolean isPublished, StaleConnectionCleaner.ConntrackTable host) {
-        return isPublished
+            String networkId, boolean isIngress, StaleConnectionCleaner.ConntrackTable host) {
+        return isIngress
                 ? List.of(host)
                 : tasks.values().stream()
                         .filter(task -> task.plan().endpointOn(networkId).isPresent())

@@ -10,8 +10,8 @@ import java.util.List;
 /// and [#reconcileIfChanged] skips comparisons while nothing has changed.
 final class NamespaceChanges implements Closeable {
     private final KernelNotifications notifications;
-    private boolean isUnreported;
-    private List<?> lastMatched = List.of();
+    private boolean hasUnreportedChange;
+    private List<?> lastReconciledState = List.of();
     private boolean isUnchanged;
 
     NamespaceChanges(KernelNotifications notifications) {
@@ -25,14 +25,14 @@ final class NamespaceChanges implements Closeable {
     }
     /// Runs a comparison, unless the same things were wanted last time and nothing has changed since.
     ///
-    /// @param found the comparison adds a sentence for each problem
-    void reconcileIfChanged(List<?> desired, List<String> found, Deviations findings, Comparison comparison) throws IOException {
-        if (findings.isDeep() || !desired.equals(lastMatched) || !isUnchanged()) {
-            lastMatched = List.of();
-            int problems = found.size();
+    /// @param problemMessages the comparison adds a sentence for each problem
+    void reconcileIfChanged(List<?> desired, List<String> problemMessages, Deviations findings, Comparison comparison) throws IOException {
+        if (findings.isDeep() || !desired.equals(lastReconciledState) || !isUnchanged()) {
+            lastReconciledState = List.of();
+            int previousCount = problemMessages.size();
             comparison.run();
-            if (findings.shouldRepair() && found.size() == problems) {
-                lastMatched = desired;
+            if (findings.shouldRepair() && problemMessages.size() == previousCount) {
+                lastReconciledState = desired;
             }
         }
         markUnchanged();
@@ -41,8 +41,8 @@ final class NamespaceChanges implements Closeable {
     /// Whether any program has changed something since the last call.
     boolean hasChanged() throws IOException {
         drainNotifications();
-        boolean hasChanged = isUnreported;
-        isUnreported = false;
+        boolean hasChanged = hasUnreportedChange;
+        hasUnreportedChange = false;
         return hasChanged;
     }
 
@@ -60,7 +60,7 @@ final class NamespaceChanges implements Closeable {
 
     private void drainNotifications() throws IOException {
         if (notifications.hasChanged()) {
-            isUnreported = true;
+            hasUnreportedChange = true;
             isUnchanged = false;
         }
     }

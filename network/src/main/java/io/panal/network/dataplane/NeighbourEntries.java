@@ -21,7 +21,7 @@ import java.util.TreeMap;
 /// @param netlink a socket in the namespace that has the entries
 /// @param where its owner, as in `Deviation.where`
 record NeighbourEntries(Netlink netlink, String where) {
-    private static final int MESSAGES_AT_ONCE = 300;
+    private static final int NETLINK_BATCH_SIZE = 300;
 
     /// A request for one entry, with a description of the wanted entry.
     record Change(String desired, NetlinkMessage message, boolean isRemoval) {
@@ -37,11 +37,11 @@ record NeighbourEntries(Netlink netlink, String where) {
     /// Applies changes, and reports them as one difference.
     ///
     /// @param changes the changes, by a description of what was found
-    void apply(String what, SortedMap<String, Change> changes, Deviations findings) throws IOException {
+    void apply(String entryKind, SortedMap<String, Change> changes, Deviations findings) throws IOException {
         String found = Deviations.summary(List.copyOf(changes.keySet()));
         String asDesired = Deviations.summary(
                 changes.values().stream().map(Change::desired).toList());
-        if (findings.reportUnless(changes.isEmpty(), where, what, found, asDesired)) {
+        if (findings.reportUnless(changes.isEmpty(), where, entryKind, found, asDesired)) {
             // Additions first: if a MAC moves to another port, the new entry
             // replaces the old one, and there is no moment without an entry.
             List<NetlinkMessage> messages = changes.values().stream()
@@ -53,8 +53,8 @@ record NeighbourEntries(Netlink netlink, String where) {
     }
 
     void send(List<NetlinkMessage> messages) throws IOException {
-        for (int from = 0; from < messages.size(); from += MESSAGES_AT_ONCE) {
-            netlink.send(messages.subList(from, Math.min(messages.size(), from + MESSAGES_AT_ONCE)));
+        for (int from = 0; from < messages.size(); from += NETLINK_BATCH_SIZE) {
+            netlink.send(messages.subList(from, Math.min(messages.size(), from + NETLINK_BATCH_SIZE)));
         }
     }
 

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// redirected by the host's table.
 final class NodePorts implements Closeable {
     /// In place of the node's address while it is in no swarm.
-    private static final String NO_ADDRESS = "127.0.0.1";
+    private static final String FALLBACK_NODE_ADDRESS = "127.0.0.1";
 
     private final PortReservations reservations;
     private final HostTable table;
@@ -66,7 +66,7 @@ final class NodePorts implements Closeable {
     /// @param preparing whose ports are only reserved
     /// @return the ports that lead to a task now and did not before
     Set<HostPortKey> reconcile(
-            Optional<NetworkState> state, List<TaskPlan> tasks, List<TaskPlan> preparing, List<String> found)
+            Optional<NetworkState> state, List<TaskPlan> tasks, List<TaskPlan> preparing, List<String> problems)
             throws IOException {
         Optional<OverlayNetwork> ingress = state.flatMap(NetworkState::ingress);
         Optional<OverlayNetwork> ipv6 = ingress.filter(Ipv6Aliases::hasAliases);
@@ -76,7 +76,7 @@ final class NodePorts implements Closeable {
             HostPortKey.of(port.protocol(), port.publishedPort(), port.address())
                     .ifPresentOrElse(
                             key -> desired.put(key, targets(port, ipv6.isPresent())),
-                            () -> found.add("port %d/%s is not published: Panal supports only tcp and udp"
+                            () -> problems.add("port %d/%s is not published: Panal supports only tcp and udp"
                                     .formatted(port.publishedPort(), port.protocol())));
         }
         for (TaskPlan plan : tasks) {
@@ -84,13 +84,13 @@ final class NodePorts implements Closeable {
                 if (desired.put(key, ofPort) != null) {
                     // The managers do not know the ports of
                     // standalone containers.
-                    found.add(
+                    problems.add(
                             "port %d/%s is already in use on this node by a container: `docker ps --filter publish=%d` on that node shows which"
                                     .formatted(key.port(), key.protocol().word(), key.port()));
                 }
             });
         }
-        updateReservations(desired, preparing, found);
+        updateReservations(desired, preparing, problems);
         reservations.relayTo(directRelayTargets(desired));
         boolean hasIpv6Only = desired.values().stream().flatMap(List::stream).anyMatch(HostTable.Target::isIpv6Only);
         HostTable.ContainerNetworks networks =
@@ -107,7 +107,7 @@ final class NodePorts implements Closeable {
             return table.reconcile(
                     new HostTable.RuleInputs(
                             InetAddress.ofLiteral(
-                                    state.map(NetworkState::nodeAddress).orElse(NO_ADDRESS)),
+                                    state.map(NetworkState::nodeAddress).orElse(FALLBACK_NODE_ADDRESS)),
                             ingress.map(NodePorts::subnets).orElse(List.of()),
                             networks,
                             ipv6.isPresent() || hasIpv6Only,
@@ -183,7 +183,7 @@ final class NodePorts implements Closeable {
         return targets;
     }
 
-    private void updateReservations(Map<HostPortKey, List<HostTable.Target>> desired, List<TaskPlan> preparing, List<String> found)
+    private void updateReservations(Map<HostPortKey, List<HostTable.Target>> desired, List<TaskPlan> preparing, List<String> problems)
             throws IOException {
         Set<HostPortKey> keep = new HashSet<>(desired.keySet());
         preparing.forEach(plan -> keep.addAll(plan.hostPortKeys()));
@@ -199,7 +199,7 @@ final class NodePorts implements Closeable {
                 // Another program uses the port; a redirection would
                 // take its clients away.
                 desired.remove(port);
-                found.add(taken.getMessage() + "; this node publishes it as soon as it is free");
+                problems.add(taken.getMessage() + "; this node publishes it as soon as it is free");
             }
         }
     }

@@ -19,18 +19,18 @@ import java.util.Set;
 /// It waits some seconds: normally the kernel removes them with their namespace, and does that for many at a time. A
 /// pair remains if a process still runs in its namespace.
 final class OrphanedVethPairs {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
     /// Each sweep lists all veth pairs, and while tasks start, the callers ask for many sweeps per second.
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
     private final Map<String, Stopwatch> firstSeen = new HashMap<>();
-    private Optional<Stopwatch> sinceLook = Optional.empty();
+    private Optional<Stopwatch> sinceLastSweep = Optional.empty();
 
     /// Removes the orphaned pairs that have existed for a while.
     void sweep(Overlays overlays, List<BridgeDevice> bridges, List<TaskPlan> plans) throws IOException {
-        if (sinceLook.filter(since -> !since.hasReached(SWEEP_INTERVAL)).isEmpty()) {
-            sinceLook = Optional.of(Stopwatch.start());
-            sweep(overlays, bridges, plans, TIMEOUT);
+        if (sinceLastSweep.filter(since -> !since.hasReached(SWEEP_INTERVAL)).isEmpty()) {
+            sinceLastSweep = Optional.of(Stopwatch.start());
+            sweep(overlays, bridges, plans, GRACE_PERIOD);
         }
     }
 

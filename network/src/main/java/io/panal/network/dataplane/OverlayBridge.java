@@ -33,9 +33,9 @@ import java.util.Set;
 final class OverlayBridge implements Closeable {
     private static final String BRIDGE = "br0";
     private static final String TUNNEL = "vx0";
-    private static final Set<String> BUILT_IN = Set.of(BRIDGE, TUNNEL, DirectTunnel.PORT, DirectTunnel.IPSEC);
+    private static final Set<String> INFRASTRUCTURE_DEVICES = Set.of(BRIDGE, TUNNEL, DirectTunnel.VXLAN_DEVICE, DirectTunnel.IPSEC_DEVICE);
     private static final String MISSING = "missing";
-    private static final int LOOPBACK = 1;
+    private static final int LOOPBACK_INDEX = 1;
 
     private final NetworkNamespace namespace;
     private final Netlink inside;
@@ -44,10 +44,10 @@ final class OverlayBridge implements Closeable {
     /// The hosts that the IPsec tunnel leads to, as of the last orders. The kernels agree on them without
     /// orders, so a later difference is no fault.
     private Set<InetAddress> directPeers = Set.of();
-    private Optional<SetTable> senders = Optional.empty();
+    private Optional<SetTable> antiSpoofingTable = Optional.empty();
     private int mtu;
-    private Optional<DeviceConfiguration> shape = Optional.empty();
-    private Map<InetAddress, InetAddress> matchedPeers = Map.of();
+    private Optional<DeviceConfiguration> appliedConfiguration = Optional.empty();
+    private Map<InetAddress, InetAddress> appliedPeers = Map.of();
 
     private OverlayBridge(NetworkNamespace namespace, Sockets sockets) {
         this.namespace = namespace;
@@ -120,16 +120,16 @@ final class OverlayBridge implements Closeable {
 
     /// Whether any program has changed something in the namespace since the last call.
     boolean hasChanged() throws IOException {
-        return changes.hasChanged() || (senders.isPresent() && senders.get().hasChanged());
+        return changes.hasChanged() || (antiSpoofingTable.isPresent() && antiSpoofingTable.get().hasChanged());
     }
 
     /// The table of [AntiSpoofingRules].
     SetTable antiSpoofingTable(boolean isIngress) throws IOException {
-        if (senders.isEmpty()) {
-            senders = Optional.of(new SetTable(
+        if (antiSpoofingTable.isEmpty()) {
+            antiSpoofingTable = Optional.of(new SetTable(
                     netfilter, AntiSpoofingRules.TABLE, isIngress ? AntiSpoofingRules::addIngress : AntiSpoofingRules::addOverlay));
         }
-        return senders.get();
+        return antiSpoofingTable.get();
     }
 
     /// Makes bridge, tunnel and the entries for remote endpoints match.
@@ -142,16 +142,16 @@ final class OverlayBridge implements Closeable {
         // The kernels agree on directPeers without orders, so encrypted overlays are always
         // compared.
         boolean isUnchanged =
-                !findings.isDeep() && desired.keys().isEmpty() && next.equals(shape) && changes.isUnchanged();
+                !findings.isDeep() && desired.keys().isEmpty() && next.equals(appliedConfiguration) && changes.isUnchanged();
         if (isUnchanged) {
             updatePeers(peers(desired, local), where);
             return;
         }
-        shape = Optional.empty();
+        appliedConfiguration = Optional.empty();
         mtu = underlay.overlayMtu(desired);
         boolean exists = Links.find(inside, BRIDGE).isPresent();
         if (findings.reportUnless(exists, where, "interface " + BRIDGE, MISSING, Deviations.PRESENT)) {
-            inside.send(Links.bridge(BRIDGE, mtu), Links.up(LOOPBACK));
+            inside.send(Links.bridge(BRIDGE, mtu), Links.up(LOOPBACK_INDEX));
             exists = true;
         }
         if (!exists) {
@@ -175,17 +175,17 @@ final class OverlayBridge implements Closeable {
             } else {
                 entries.reconcile(port, peers, findings);
             }
-            matchedPeers = peers;
-            shape = findings.shouldRepair() ? next : Optional.empty();
+            appliedPeers = peers;
+            appliedConfiguration = findings.shouldRepair() ? next : Optional.empty();
         }
     }
 
     /// Changes only the entries of peers that have changed, of possibly thousands.
     private void updatePeers(Map<InetAddress, InetAddress> peers, String where) throws IOException {
-        if (!peers.equals(matchedPeers)) {
+        if (!peers.equals(appliedPeers)) {
             int tunnel = Links.require(inside, TUNNEL).index();
-            new ForwardingEntries(inside, where).update(tunnel, matchedPeers, peers);
-            matchedPeers = peers;
+            new ForwardingEntries(inside, where).update(tunnel, appliedPeers, peers);
+            appliedPeers = peers;
             changes.markUnchanged();
         }
     }
@@ -311,12 +311,12 @@ final class OverlayBridge implements Closeable {
 
     /// Makes the veth pairs of local endpoints match. Call it after [#reconcile].
     ///
-    /// @param found receives a sentence for each pair that cannot be created
-    void reconcileVethPairs(List<VethPair> pairs, List<String> found, Deviations findings) throws IOException {
-        changes.reconcileIfChanged(pairs, found, findings, () -> compareVethPairs(pairs, found, findings));
+    /// @param problems receives a sentence for each pair that cannot be created
+    void reconcileVethPairs(List<VethPair> pairs, List<String> problems, Deviations findings) throws IOException {
+        changes.reconcileIfChanged(pairs, problems, findings, () -> compareVethPairs(pairs, problems, findings));
     }
 
-    private void compareVethPairs(List<VethPair> pairs, List<String> found, Deviations findings) throws IOException {
+    private void compareVethPairs(List<VethPair> pairs, List<String> problems, Deviations findings) throws IOException {
         Optional<Links.Link> bridge = Links.find(inside, BRIDGE);
         if (bridge.isEmpty() || pairs.isEmpty()) {
             return;
@@ -333,7 +333,7 @@ final class OverlayBridge implements Closeable {
                     ensureFdbEntry(pair, port, !reachable.add(pair.address()), findings);
                 }
             } catch (IOException failure) {
-                found.add("%s has no interface %s: %s".formatted(pair.owner(), pair.device(), failure.getMessage()));
+                problems.add("%s has no interface %s: %s".formatted(pair.owner(), pair.device(), failure.getMessage()));
             }
         }
     }
@@ -442,14 +442,14 @@ final class OverlayBridge implements Closeable {
 
     /// Whether this node's kernel encrypts the overlay's frames for some nodes.
     boolean usesKernelEncryption() throws IOException {
-        return Links.find(inside, DirectTunnel.IPSEC).isPresent();
+        return Links.find(inside, DirectTunnel.IPSEC_DEVICE).isPresent();
     }
 
     /// The bridge's ends of all veth pairs.
     List<Links.Link> ports() throws IOException {
         return Links.list(inside).stream()
-                .filter(link -> link.index() != LOOPBACK)
-                .filter(link -> !BUILT_IN.contains(link.name()))
+                .filter(link -> link.index() != LOOPBACK_INDEX)
+                .filter(link -> !INFRASTRUCTURE_DEVICES.contains(link.name()))
                 .toList();
     }
 
@@ -461,7 +461,7 @@ final class OverlayBridge implements Closeable {
     void remove() throws IOException {
         inside.send(Links.removeAll(Links.list(inside).stream()
                 .map(Links.Link::index)
-                .filter(index -> index != LOOPBACK)
+                .filter(index -> index != LOOPBACK_INDEX)
                 .toList()));
         close();
         namespace.remove();

@@ -36,29 +36,29 @@ final class Overlays implements Closeable {
     /// The bridge's end of the host's own veth pair in the ingress network.
     static final String INGRESS_PORT = "host";
 
-    private static final List<KernelSettings.Setting> SETTINGS = List.of(
+    private static final List<KernelSettings.Setting> INGRESS_SYSCTLS = List.of(
             new KernelSettings.Setting("ipv4/conf/" + HostTable.INGRESS + "/route_localnet", "1"),
             new KernelSettings.Setting("ipv4/conf/" + HostTable.INGRESS + "/rp_filter", "0"),
             new KernelSettings.Setting("ipv4/conf/" + HostTable.INGRESS + "/forwarding", "1"));
 
     private static final System.Logger LOG = System.getLogger(Overlays.class.getName());
-    private static final int LARGEST_MTU = 9000;
+    private static final int UNDERLAY_MTU_MAX = 9000;
     /// IPv6 needs at least this MTU (RFC 8200, section 5).
-    private static final int SMALLEST_IPV6_MTU = 1280;
+    private static final int IPV6_MTU_MIN = 1280;
 
     private static final int ETHERNET_MTU = 1500;
     private static final int ANY_PORT = 9;
 
-    private final Dataplane.Environment place;
+    private final Dataplane.Environment environment;
     private final Netlink route;
     private final KernelSettings settings;
     private final EncryptedNetworks encrypted;
     private final Map<String, OverlayBridge> bridges = new HashMap<>();
     /// Why overlays of the last match cannot be used, by network id.
-    private final Map<String, String> unusable = new HashMap<>();
+    private final Map<String, String> setupErrors = new HashMap<>();
 
-    Overlays(Dataplane.Environment place, Netlink route, KernelSettings settings, EncryptedNetworks encrypted) {
-        this.place = place;
+    Overlays(Dataplane.Environment environment, Netlink route, KernelSettings settings, EncryptedNetworks encrypted) {
+        this.environment = environment;
         this.route = route;
         this.settings = settings;
         this.encrypted = encrypted;
@@ -66,17 +66,17 @@ final class Overlays implements Closeable {
 
     /// Whether an earlier daemon has created overlays.
     boolean hasExistingNamespaces() throws IOException {
-        return !Dataplane.listSorted(place.overlaysDirectory()).isEmpty();
+        return !Dataplane.listSorted(environment.overlaysDirectory()).isEmpty();
     }
 
     /// Makes all overlays match. An overlay that is not wanted any more is removed after its last task.
-    void reconcile(NetworkState desired, LocalTasks tasks, List<String> found, Deviations findings) throws IOException {
-        unusable.clear();
+    void reconcile(NetworkState desired, LocalTasks tasks, List<String> problems, Deviations findings) throws IOException {
+        setupErrors.clear();
         OverlayBridge.Underlay underlay;
         try {
             underlay = underlay(desired);
         } catch (IOException failure) {
-            desired.overlays().forEach(overlay -> unusable.put(overlay.id(), failureMessage(overlay, failure)));
+            desired.overlays().forEach(overlay -> setupErrors.put(overlay.id(), failureMessage(overlay, failure)));
             throw failure;
         }
         if (findings.shouldRepair()) {
@@ -86,10 +86,10 @@ final class Overlays implements Closeable {
         for (OverlayNetwork overlay : desired.overlays()) {
             try {
                 reconcileOverlay(overlay, underlay, tasks, findings);
-                reconcileVethPairs(overlay, tasks.membersOf(overlay), found, findings);
+                reconcileVethPairs(overlay, tasks.membersOf(overlay), problems, findings);
             } catch (IOException failure) {
-                unusable.put(overlay.id(), failureMessage(overlay, failure));
-                found.add(failureMessage(overlay, failure));
+                setupErrors.put(overlay.id(), failureMessage(overlay, failure));
+                problems.add(failureMessage(overlay, failure));
             }
         }
     }
@@ -116,13 +116,13 @@ final class Overlays implements Closeable {
         int mtu = Links.find(route, source.link()).map(Links.Link::mtu).orElse(ETHERNET_MTU);
         // The MTU of the loopback device is larger than that of any network card.
         return new OverlayBridge.Underlay(
-                source.address(), desired.dataPathPort(), Math.min(mtu, LARGEST_MTU), route, encrypted);
+                source.address(), desired.dataPathPort(), Math.min(mtu, UNDERLAY_MTU_MAX), route, encrypted);
     }
 
     /// Whether an overlay's MTU is large enough for IPv6; true while the node's address is missing.
     boolean canHaveIpv6(NetworkState desired, OverlayNetwork overlay) {
         try {
-            return underlay(desired).overlayMtu(overlay) >= SMALLEST_IPV6_MTU;
+            return underlay(desired).overlayMtu(overlay) >= IPV6_MTU_MIN;
         } catch (IOException unknown) {
             return true;
         }
@@ -154,7 +154,7 @@ final class Overlays implements Closeable {
     private void removeObsoleteOverlays(NetworkState desired, List<TaskPlan> plans) throws IOException {
         Set<String> keep = new HashSet<>();
         desired.overlays().forEach(overlay -> keep.add(fileName(overlay)));
-        for (Path file : Dataplane.listSorted(place.overlaysDirectory())) {
+        for (Path file : Dataplane.listSorted(environment.overlaysDirectory())) {
             String name = file.getFileName().toString();
             boolean inUse =
                     plans.stream().anyMatch(plan -> plan.endpointOn(idOf(name)).isPresent());
@@ -169,7 +169,7 @@ final class Overlays implements Closeable {
             throws IOException {
         OverlayBridge bridge = bridges.get(overlay.id());
         if (bridge == null) {
-            bridge = OverlayBridge.openOrCreate(place.overlaysDirectory().resolve(fileName(overlay)));
+            bridge = OverlayBridge.openOrCreate(environment.overlaysDirectory().resolve(fileName(overlay)));
             bridges.put(overlay.id(), bridge);
         }
         Set<InetAddress> local = new HashSet<>();
@@ -185,7 +185,7 @@ final class Overlays implements Closeable {
     }
 
     /// Makes the veth pairs of the overlay match: the host's own one, and those of tasks.
-    private void reconcileVethPairs(OverlayNetwork overlay, List<TaskPlan> ready, List<String> found, Deviations findings)
+    private void reconcileVethPairs(OverlayNetwork overlay, List<TaskPlan> ready, List<String> problems, Deviations findings)
             throws IOException {
         List<VethPair> pairs = new ArrayList<>();
         if (overlay.ingress()) {
@@ -196,14 +196,14 @@ final class Overlays implements Closeable {
                             Links.NamespaceLink.of(
                                     HostTable.INGRESS, Cidr.of(cidr).address()),
                             Cidr.of(cidr).address(),
-                            place.host())));
+                            environment.host())));
         }
         for (TaskPlan plan : ready) {
-            plan.endpointOn(overlay.id()).ifPresent(endpoint -> pairs.add(VethPair.of(plan, endpoint, place)));
+            plan.endpointOn(overlay.id()).ifPresent(endpoint -> pairs.add(VethPair.of(plan, endpoint, environment)));
         }
         OverlayBridge bridge = bridges.get(overlay.id());
         if (bridge != null) {
-            bridge.reconcileVethPairs(pairs, found, findings);
+            bridge.reconcileVethPairs(pairs, problems, findings);
         }
     }
 
@@ -221,7 +221,7 @@ final class Overlays implements Closeable {
     }
 
     /// Connects the host itself to the ingress network.
-    private void reconcileIngressInterface(OverlayBridge bridge, Cidr hostAddress, List<Cidr> others, Deviations findings)
+    private void reconcileIngressInterface(OverlayBridge bridge, Cidr hostAddress, List<Cidr> additionalSubnets, Deviations findings)
             throws IOException {
         String mark = "panal ingress " + hostAddress;
         Optional<Links.Link> existing = Links.find(route, HostTable.INGRESS);
@@ -231,7 +231,7 @@ final class Overlays implements Closeable {
         String found = existing.map(link -> describeInterface(link.alias(), link.mtu())).orElse("missing");
         if (findings.reportUnless(right, "node", what, found, describeInterface(mark, bridge.mtu()))) {
             route.send(Links.remove(HostTable.INGRESS));
-            try (OpenDescriptor host = place.host().open()) {
+            try (OpenDescriptor host = environment.host().open()) {
                 bridge.connect(INGRESS_PORT, HostTable.INGRESS, hostAddress.address(), host);
             }
             int index = Links.require(route, HostTable.INGRESS).index();
@@ -239,11 +239,11 @@ final class Overlays implements Closeable {
                     Links.up(index),
                     Routes.addAddress(index, hostAddress.address(), hostAddress.prefix()),
                     Links.alias(index, mark));
-            settings.write(SETTINGS);
+            settings.write(INGRESS_SYSCTLS);
         }
-        new HostDevice("node", HostTable.INGRESS, List.of(hostAddress), others)
+        new HostDevice("node", HostTable.INGRESS, List.of(hostAddress), additionalSubnets)
                 .reconcile(route, HostDevice.KernelState.of(route), findings);
-        settings.reconcile(SETTINGS, false, findings);
+        settings.reconcile(INGRESS_SYSCTLS, false, findings);
         if (findings.shouldRepair()) {
             try {
                 ReturnRoutes.reconcile(route, hostAddress);
@@ -262,7 +262,7 @@ final class Overlays implements Closeable {
     ///
     /// @throws IOException if the overlay cannot be used; the message tells users why
     OverlayBridge requireBridge(String networkId) throws IOException {
-        String reason = unusable.get(networkId);
+        String reason = setupErrors.get(networkId);
         if (reason != null) {
             throw new IOException(reason);
         }
@@ -275,7 +275,7 @@ final class Overlays implements Closeable {
 
     /// Whether an overlay exists here, or it is known why it cannot.
     boolean isReadyOrFailed(String networkId) {
-        return bridges.containsKey(networkId) || unusable.containsKey(networkId);
+        return bridges.containsKey(networkId) || setupErrors.containsKey(networkId);
     }
 
     Optional<OverlayBridge> find(String networkId) {
@@ -288,7 +288,7 @@ final class Overlays implements Closeable {
 
     /// Removes all overlays from the kernel.
     void clear() throws IOException {
-        for (Path file : Dataplane.listSorted(place.overlaysDirectory())) {
+        for (Path file : Dataplane.listSorted(environment.overlaysDirectory())) {
             remove(file);
         }
         encrypted.close();

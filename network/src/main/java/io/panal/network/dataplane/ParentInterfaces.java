@@ -20,12 +20,12 @@ import java.util.Set;
 /// The host's interfaces on which containers have macvlan or ipvlan interfaces. VLAN interfaces, and those for
 /// networks without a parent, are created here and marked by an alias; the host's own interfaces are not changed.
 final class ParentInterfaces {
-    private static final String MARK = BridgeDevice.OURS + "parent";
+    private static final String INTERFACE_ALIAS = BridgeDevice.ALIAS_PREFIX + "parent";
 
     private final Netlink host;
     private final Map<String, ParentNetwork> networks = new LinkedHashMap<>();
     /// Whether the wanted networks are known; before, no interface may be removed.
-    private boolean isKnown;
+    private boolean hasDesiredState;
 
     ParentInterfaces(Netlink host) {
         this.host = host;
@@ -35,7 +35,7 @@ final class ParentInterfaces {
     void setDesired(List<ParentNetwork> desired) {
         networks.clear();
         desired.forEach(network -> networks.put(network.id(), network));
-        isKnown = true;
+        hasDesiredState = true;
     }
 
     List<ParentNetwork> desiredNetworks() {
@@ -48,16 +48,16 @@ final class ParentInterfaces {
 
     /// Creates the missing interfaces, and removes those that Panal has created and that are not wanted any more.
     ///
-    /// @param found receives a sentence for each interface that cannot be created
-    void reconcile(List<String> found, Deviations findings) throws IOException {
-        if (isKnown && findings.shouldRepair()) {
+    /// @param problems receives a sentence for each interface that cannot be created
+    void reconcile(List<String> problems, Deviations findings) throws IOException {
+        if (hasDesiredState && findings.shouldRepair()) {
             removeObsoleteInterfaces();
         }
         for (ParentNetwork network : networks.values()) {
             try {
                 reconcile(network, findings);
             } catch (IOException failure) {
-                found.add("network %s is not usable on this node: %s".formatted(network.name(), failure.getMessage()));
+                problems.add("network %s is not usable on this node: %s".formatted(network.name(), failure.getMessage()));
             }
         }
     }
@@ -66,7 +66,7 @@ final class ParentInterfaces {
         Set<String> devices = new HashSet<>();
         networks.values().forEach(network -> devices.add(network.parent().device()));
         List<Integer> others = Links.list(host).stream()
-                .filter(link -> link.alias().equals(MARK) && !devices.contains(link.name()))
+                .filter(link -> link.alias().equals(INTERFACE_ALIAS) && !devices.contains(link.name()))
                 .map(Links.Link::index)
                 .toList();
         host.send(Links.removeAll(others));
@@ -75,7 +75,7 @@ final class ParentInterfaces {
     private void reconcile(ParentNetwork network, Deviations findings) throws IOException {
         ParentNetwork.Parent parent = network.parent();
         Optional<Links.Link> existing = Links.find(host, parent.device());
-        boolean isOurs = existing.filter(link -> link.alias().equals(MARK)).isPresent();
+        boolean isOurs = existing.filter(link -> link.alias().equals(INTERFACE_ALIAS)).isPresent();
         if (existing.isEmpty()
                 && findings.report(
                         "network " + network.name(),
@@ -102,7 +102,7 @@ final class ParentInterfaces {
                 Links.Link carrier = Links.find(host, below)
                         .orElseThrow(() -> new IOException("-o parent interface was not found on the host: " + below));
                 try {
-                    host.send(Links.vlan(device, carrier.index(), number), Links.alias(device, MARK));
+                    host.send(Links.vlan(device, carrier.index(), number), Links.alias(device, INTERFACE_ALIAS));
                 } catch (KernelException refused) {
                     throw new IOException(
                             "failed to create %s vlan link: %s".formatted(device, errorMessage(refused)), refused);
@@ -115,7 +115,7 @@ final class ParentInterfaces {
                         Links.vethPair(device, InterfaceNames.peer(device)),
                         Links.withoutLinkLocalAddress(device),
                         Links.withoutLinkLocalAddress(InterfaceNames.peer(device)),
-                        Links.alias(device, MARK),
+                        Links.alias(device, INTERFACE_ALIAS),
                         Links.up(InterfaceNames.peer(device)));
         }
         host.send(Links.up(parent.device()));

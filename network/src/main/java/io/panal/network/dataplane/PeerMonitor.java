@@ -28,7 +28,7 @@ final class PeerMonitor implements Closeable {
     /// The time for replies. A host that has not replied gets the next request at once.
     private static final Duration REPLY_TIMEOUT = Duration.ofMillis(300);
     /// Between a round with all replies and the next one.
-    private static final Duration PAUSE = Duration.ofMillis(1700);
+    private static final Duration ROUND_PAUSE = Duration.ofMillis(1700);
     /// Limits requests to a thousand per second; with many hosts a round takes longer.
     private static final Duration TIME_PER_HOST = Duration.ofMillis(1);
 
@@ -39,18 +39,18 @@ final class PeerMonitor implements Closeable {
     private volatile Set<InetAddress> unresponsive = Set.of();
     private volatile boolean closed;
     /// Used only by the thread.
-    private final UnresponsiveHosts missing = new UnresponsiveHosts();
-    private final DuplicateAddressCheck ownAddress;
+    private final UnresponsiveHosts missedPings = new UnresponsiveHosts();
+    private final DuplicateAddressCheck duplicateAddressCheck;
     /// @param onChange called on the monitor's thread when [#unresponsive] or [#problem] has changed
     PeerMonitor(NetworkNamespace host, Runnable onChange) {
         this.host = host;
         this.onChange = onChange;
-        ownAddress = new DuplicateAddressCheck(host);
+        duplicateAddressCheck = new DuplicateAddressCheck(host);
     }
 
     /// Sets the hosts to monitor, and this node's own address.
     void monitor(Set<InetAddress> hosts, InetAddress local) {
-        ownAddress.watch(local);
+        duplicateAddressCheck.watch(local);
         monitor(hosts);
     }
     /// Sets the hosts to monitor.
@@ -67,25 +67,25 @@ final class PeerMonitor implements Closeable {
 
     /// Describes a problem with this node's own address for operators.
     Optional<String> problem() {
-        return ownAddress.problem();
+        return duplicateAddressCheck.problem();
     }
 
     private void runPingLoop() {
         try (IcmpEcho echoes = IcmpEcho.open(host);
-                ownAddress) {
+                duplicateAddressCheck) {
             while (!closed) {
                 Set<InetAddress> hosts = monitored;
                 hosts.forEach(echoes::request);
-                ownAddress.beginRound();
+                duplicateAddressCheck.beginRound();
                 LockSupport.parkNanos(roundDuration(REPLY_TIMEOUT, hosts.size()).toNanos());
-                missing.recordRound(hosts, echoes.replies());
+                missedPings.recordRound(hosts, echoes.replies());
                 forgetHostsThatRefusePings();
-                setUnresponsive(missing.hosts());
-                if (ownAddress.endRound()) {
+                setUnresponsive(missedPings.hosts());
+                if (duplicateAddressCheck.endRound()) {
                     onChange.run();
                 }
-                if (!missing.hasSuspects()) {
-                    LockSupport.parkNanos(PAUSE.toNanos());
+                if (!missedPings.hasSuspects()) {
+                    LockSupport.parkNanos(ROUND_PAUSE.toNanos());
                 }
             }
         } catch (IOException failure) {
@@ -98,26 +98,26 @@ final class PeerMonitor implements Closeable {
     /// A host may have been configured to ignore pings. If it still answers a TCP connection, it has not
     /// failed.
     private void forgetHostsThatRefusePings() {
-        Set<InetAddress> quiet = missing.hosts();
+        Set<InetAddress> quiet = missedPings.hosts();
         if (quiet.isEmpty()) {
             return;
         }
         Set<InetAddress> alive = ConcurrentHashMap.newKeySet();
         try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (InetAddress each : quiet) {
+            for (InetAddress address : quiet) {
                 executor.execute(() -> {
-                    if (respondsToTcp(each)) {
-                        alive.add(each);
+                    if (respondsToTcp(address)) {
+                        alive.add(address);
                     }
                 });
             }
         }
-        alive.forEach(missing::forget);
+        alive.forEach(missedPings::forget);
     }
 
-    private boolean respondsToTcp(InetAddress there) {
+    private boolean respondsToTcp(InetAddress address) {
         try (SocketChannel channel = host.enter(SocketChannel::open)) {
-            channel.socket().connect(new InetSocketAddress(there, PeerProbes.PORT), (int) REPLY_TIMEOUT.toMillis());
+            channel.socket().connect(new InetSocketAddress(address, PeerProbes.PORT), (int) REPLY_TIMEOUT.toMillis());
             return true;
         } catch (ConnectException refusal) {
             return SocketFailure.of(refusal) == SocketFailure.REFUSED;
@@ -131,21 +131,21 @@ final class PeerMonitor implements Closeable {
         return needed.compareTo(desired) > 0 ? needed : desired;
     }
 
-    private void setUnresponsive(Set<InetAddress> now) {
+    private void setUnresponsive(Set<InetAddress> hosts) {
         Set<InetAddress> before = unresponsive;
-        if (now.equals(before)) {
+        if (hosts.equals(before)) {
             return;
         }
-        unresponsive = Set.copyOf(now);
-        now.stream()
-                .filter(each -> !before.contains(each))
-                .forEach(each -> LOG.log(
+        unresponsive = Set.copyOf(hosts);
+        hosts.stream()
+                .filter(address -> !before.contains(address))
+                .forEach(address -> LOG.log(
                         Level.WARNING,
                         () -> "node does not respond, its tasks get no new connections address="
-                                + each.getHostAddress()));
+                                + address.getHostAddress()));
         before.stream()
-                .filter(each -> !now.contains(each))
-                .forEach(each -> LOG.log(Level.INFO, () -> "node responds again address=" + each.getHostAddress()));
+                .filter(address -> !hosts.contains(address))
+                .forEach(address -> LOG.log(Level.INFO, () -> "node responds again address=" + address.getHostAddress()));
         onChange.run();
     }
 

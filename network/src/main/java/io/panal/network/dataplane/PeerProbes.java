@@ -36,26 +36,26 @@ public final class PeerProbes {
     /// Shorter than the second after which the kernel sends a lost packet again.
     private static final int TIMEOUT_MILLIS = 900;
     /// After one loss each peer gets so many probes, of which more than one must fail.
-    private static final int BURST = 20;
+    private static final int BURST_PROBES = 20;
 
-    private static final String LOST = "packets of overlay networks are lost between it and ";
+    private static final String PACKET_LOSS_MESSAGE = "packets of overlay networks are lost between it and ";
 
     private static final int IP_AND_UDP_BYTES = 28;
 
-    private boolean isSuspicious;
+    private boolean sawLossLastTime;
     /// Counts through the peers, of which one gets a large packet at each look.
-    private int turn;
+    private int mtuProbeIndex;
 
     /// Takes some seconds if peers are silent. For one thread.
     public List<Condition> check(Surroundings around) {
-        if (!isSuspicious && around.peers().stream().allMatch(peer -> reachesThroughOverlay(around.self(), peer))) {
+        if (!sawLossLastTime && around.peers().stream().allMatch(peer -> reachesThroughOverlay(around.self(), peer))) {
             return around.peers().isEmpty() ? List.of() : checkPathMtu(around);
         }
         Map<Surroundings.Peer, Integer> lost = new ConcurrentHashMap<>();
         Set<Surroundings.Peer> reached = ConcurrentHashMap.newKeySet();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Surroundings.Peer peer : around.peers()) {
-                for (int probe = 0; probe < BURST; probe++) {
+                for (int probe = 0; probe < BURST_PROBES; probe++) {
                     scope.execute(() -> lost.merge(peer, reachesThroughOverlay(around.self(), peer) ? 0 : 1, Integer::sum));
                 }
                 scope.execute(
@@ -66,14 +66,14 @@ public final class PeerProbes {
         for (Surroundings.Peer peer : around.peers()) {
             int count = lost.getOrDefault(peer, 0);
             if (count > 1) {
-                String cure = count < BURST ? Remedy.CHECK_NETWORK.text() : remedy(around, peer, reached.contains(peer));
-                found.add(Condition.warning(Kind.PEERS, LOST + peer.hostname(), cure)
+                String remedy = count < BURST_PROBES ? Remedy.CHECK_NETWORK.text() : remedy(around, peer, reached.contains(peer));
+                found.add(Condition.warning(Kind.PEERS, PACKET_LOSS_MESSAGE + peer.hostname(), remedy)
                         .withSubject(peer.id().value()));
             }
         }
-        isSuspicious = !found.isEmpty();
-        if (isSuspicious && found.size() == around.peers().size()) {
-            diagnoseIsolation(around, found, Collections.min(lost.values()) == BURST).ifPresent(found::add);
+        sawLossLastTime = !found.isEmpty();
+        if (sawLossLastTime && found.size() == around.peers().size()) {
+            diagnoseIsolation(around, found, Collections.min(lost.values()) == BURST_PROBES).ifPresent(found::add);
         }
         return found;
     }
@@ -81,18 +81,18 @@ public final class PeerProbes {
     /// On a path whose MTU is below that of its ends, connections open and then stall. Small packets in between
     /// show that the size is the reason, and no firewall.
     private List<Condition> checkPathMtu(Surroundings around) {
-        Surroundings.Peer peer = around.peers().get(turn % around.peers().size());
+        Surroundings.Peer peer = around.peers().get(mtuProbeIndex % around.peers().size());
         int large = overlayMtu() - IP_AND_UDP_BYTES;
         if (large > 0
                 && IntStream.of(large, 1, large, 1, large)
                         .allMatch(bytes -> reachesByUdp(around.self(), peer, bytes) == (bytes == 1))) {
             return List.of(Condition.warning(
                             Kind.PEERS,
-                            LOST + peer.hostname(),
+                            PACKET_LOSS_MESSAGE + peer.hostname(),
                             Remedy.SET_MTU.text(around.self().address(), peer.address()))
                     .withSubject(peer.id().value()));
         }
-        turn++;
+        mtuProbeIndex++;
         return List.of();
     }
 
@@ -119,8 +119,8 @@ public final class PeerProbes {
         }
     }
 
-    private static String remedy(Surroundings around, Surroundings.Peer peer, boolean isHostThere) {
-        return isHostThere
+    private static String remedy(Surroundings around, Surroundings.Peer peer, boolean isHostReachable) {
+        return isHostReachable
                 ? Remedy.OPEN_DATA_PATH.text(around.self().address(), peer.address(), around.dataPathPort())
                 : Remedy.REPAIR_ROUTE.text(around.self().address(), peer.address());
     }
@@ -140,7 +140,7 @@ public final class PeerProbes {
                 .collect(Collectors.joining(", "));
         var isolated = Condition.critical(
                 Kind.PEERS,
-                LOST + "all nodes that it tries: " + peers,
+                PACKET_LOSS_MESSAGE + "all nodes that it tries: " + peers,
                 links.getFirst().cure());
         return links.size() > 1 ? Optional.of(isolated) : Optional.empty();
     }

@@ -11,16 +11,16 @@ import java.util.concurrent.locks.LockSupport;
 /// An idle check is cheap, because the kernel notifies of changes. Only after a change is everything compared.
 final class PeriodicCheck implements Closeable {
     /// Changes are repaired after about this time.
-    static final Duration PAUSE = Duration.ofSeconds(3);
+    static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(3);
 
     private final Thread thread;
     private volatile boolean closed;
 
     /// @param check runs on a separate thread
-    PeriodicCheck(Duration pause, Runnable check) {
+    PeriodicCheck(Duration interval, Runnable check) {
         thread = LastingThreads.platform("repair").unstarted(() -> {
             while (!closed) {
-                LockSupport.parkNanos(pause.toNanos());
+                LockSupport.parkNanos(interval.toNanos());
                 if (!closed) {
                     try (var _ = StallMonitor.begin("repair", "a check of the kernel's networks", Duration.ofSeconds(20))) {
                         check.run();

@@ -37,10 +37,10 @@ final class PortReservations implements Closeable {
     /// Who has the wanted ports that could not be reserved. Finding out reads the files of all processes.
     private final Map<HostPortKey, String> owners = new TreeMap<>();
 
-    private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicInteger roundRobinCounter = new AtomicInteger();
 
     /// The tasks to which clients are relayed directly, by their ports.
-    private volatile Map<HostPortKey, List<InetSocketAddress>> direct = Map.of();
+    private volatile Map<HostPortKey, List<InetSocketAddress>> directRelayTargets = Map.of();
 
     PortReservations(NetworkNamespace host) {
         this.host = host;
@@ -110,7 +110,7 @@ final class PortReservations implements Closeable {
 
     /// Sets the tasks to which clients are relayed directly.
     void relayTo(Map<HostPortKey, List<InetSocketAddress>> tasks) {
-        direct = Map.copyOf(tasks);
+        directRelayTargets = Map.copyOf(tasks);
     }
 
     boolean isReserved(HostPortKey port) {
@@ -163,9 +163,9 @@ final class PortReservations implements Closeable {
     /// Where to relay a client; empty rejects it. An IPv4 client arrives only if its port leads nowhere; relaying
     /// it to 127.0.0.1 would be a loop.
     private Optional<InetSocketAddress> relayTarget(SocketChannel client, HostPortKey port) throws IOException {
-        List<InetSocketAddress> tasks = direct.getOrDefault(port, List.of());
+        List<InetSocketAddress> tasks = directRelayTargets.getOrDefault(port, List.of());
         if (!tasks.isEmpty()) {
-            return Optional.of(tasks.get(Math.floorMod(turn.getAndIncrement(), tasks.size())));
+            return Optional.of(tasks.get(Math.floorMod(roundRobinCounter.getAndIncrement(), tasks.size())));
         }
         if (port.hasAddress()) {
             // The same port of 127.0.0.1 may belong to another service.

@@ -9,19 +9,19 @@ public final class PortTakenException extends IOException {
 
     /// Docker's words, which some programs search for before they try another port; empty for an unknown
     /// address.
-    private final String dockerMessage;
+    private final String dockerMessagePrefix;
 
     private final String owner;
 
     private PortTakenException(String reason) {
         super(reason);
         owner = "";
-        dockerMessage = "";
+        dockerMessagePrefix = "";
     }
 
     /// The message for users of Docker.
     public String dockerMessage() {
-        return dockerMessage + getMessage();
+        return dockerMessagePrefix + getMessage();
     }
 
     String owner() {
@@ -30,7 +30,7 @@ public final class PortTakenException extends IOException {
 
     /// Whether no interface of this node has the port's address.
     boolean isAddressMissing() {
-        return dockerMessage.isEmpty();
+        return dockerMessagePrefix.isEmpty();
     }
 
     static PortTakenException noSuchAddress(HostPortKey port) {
@@ -44,7 +44,7 @@ public final class PortTakenException extends IOException {
         super("port %d/%s is already in use on this node by %s"
                 .formatted(port.port(), port.protocol().word(), owner));
         this.owner = owner;
-        dockerMessage = "Bind for %s:%d failed: port is already allocated: "
+        dockerMessagePrefix = "Bind for %s:%d failed: port is already allocated: "
                 .formatted(port.address().isEmpty() ? "0.0.0.0" : port.address(), port.port());
     }
 }

@@ -22,8 +22,8 @@ final class ReturnRoutes {
     static void reconcile(Netlink route, Cidr ingress) throws IOException {
         int ingressLink = Links.require(route, HostTable.INGRESS).index();
         Optional<Routes.GatewayRoute> outside = Routes.gatewayRoutes(route).stream()
-                .filter(each -> each.to().link() != ingressLink && coversSubnet(each.to(), ingress))
-                .max(Comparator.comparingInt(each -> each.to().prefix()));
+                .filter(candidate -> candidate.to().link() != ingressLink && coversSubnet(candidate.to(), ingress))
+                .max(Comparator.comparingInt(candidate -> candidate.to().prefix()));
         if (outside.isPresent()) {
             route.send(
                     Routes.defaultRouteOnLink(

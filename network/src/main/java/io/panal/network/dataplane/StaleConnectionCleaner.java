@@ -28,14 +28,14 @@ import java.util.function.Predicate;
 final class StaleConnectionCleaner {
     private static final System.Logger LOG = System.getLogger(StaleConnectionCleaner.class.getName());
     /// The probes may be lost, so each is repeated.
-    private static final int PROBES = 3;
+    private static final int PROBE_ATTEMPTS = 3;
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final Map<ConntrackTable, Predicate<InetAddress>> dead = new HashMap<>();
-    private final Map<ConntrackTable, Predicate<Conntrack.Connection>> misdirected = new HashMap<>();
+    private final Map<ConntrackTable, Predicate<InetAddress>> pendingDeadAddresses = new HashMap<>();
+    private final Map<ConntrackTable, Predicate<Conntrack.Connection>> pendingMisdirected = new HashMap<>();
     private final AtomicBoolean cannotAbort = new AtomicBoolean();
-    private boolean working;
+    private boolean isWorkerRunning;
 
     /// The conntrack entries of a namespace.
     ///
@@ -45,21 +45,21 @@ final class StaleConnectionCleaner {
 
     /// Ends the connections to some addresses, on another thread.
     void endConnections(Map<ConntrackTable, Predicate<InetAddress>> addresses) {
-        enqueue(() -> addresses.forEach((table, which) -> dead.merge(table, which, Predicate::or)));
+        enqueue(() -> addresses.forEach((table, which) -> pendingDeadAddresses.merge(table, which, Predicate::or)));
     }
 
     /// Deletes conntrack entries that lead to no task, on another thread. The kernel chooses a task
     /// only for a connection's first packet. Without this, packets that began before the service existed
     /// would never reach it, and each of them would keep the entry alive.
     void deleteMisdirected(Map<ConntrackTable, Predicate<Conntrack.Connection>> connections) {
-        enqueue(() -> connections.forEach((table, which) -> misdirected.merge(table, which, Predicate::or)));
+        enqueue(() -> connections.forEach((table, which) -> pendingMisdirected.merge(table, which, Predicate::or)));
     }
 
     private void enqueue(Runnable addition) {
         try (var _ = HeldLock.lock(lock)) {
             addition.run();
-            if (!working && !(dead.isEmpty() && misdirected.isEmpty())) {
-                working = true;
+            if (!isWorkerRunning && !(pendingDeadAddresses.isEmpty() && pendingMisdirected.isEmpty())) {
+                isWorkerRunning = true;
                 Thread.ofVirtual().name("dead-endpoints").start(this::processPendingRequests);
             }
         }
@@ -141,7 +141,7 @@ final class StaleConnectionCleaner {
 
     private static void probeRemoteClients(NetworkNamespace host, List<Conntrack.Connection> connections) {
         try (TcpProbes probes = TcpProbes.open(host)) {
-            for (int round = 0; round < PROBES; round++) {
+            for (int round = 0; round < PROBE_ATTEMPTS; round++) {
                 connections.forEach(connection -> probes.send(connection.destination(), connection.client()));
                 LockSupport.parkNanos(PROBE_INTERVAL.toNanos());
             }
@@ -155,10 +155,10 @@ final class StaleConnectionCleaner {
     /// Takes all pending requests; the thread ends if there are none.
     private CleanupBatch takePending() {
         try (var _ = HeldLock.lock(lock)) {
-            CleanupBatch taken = new CleanupBatch(new HashMap<>(dead), new HashMap<>(misdirected));
-            dead.clear();
-            misdirected.clear();
-            working = !taken.isEmpty();
+            CleanupBatch taken = new CleanupBatch(new HashMap<>(pendingDeadAddresses), new HashMap<>(pendingMisdirected));
+            pendingDeadAddresses.clear();
+            pendingMisdirected.clear();
+            isWorkerRunning = !taken.isEmpty();
             return taken;
         }
     }

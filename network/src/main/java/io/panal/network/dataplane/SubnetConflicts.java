@@ -31,10 +31,10 @@ final class SubnetConflicts {
                     && (kind.equals("address") || network.prefix() >= subnet.prefix());
         }
 
-        String conflictMessage(String ours, Cidr subnet) {
+        String conflictMessage(String panalDevice, Cidr subnet) {
             return ("the %s %s of %s on this node takes packets away from %s, the network of %s: if it is not needed, run"
                             + " `ip %s delete %s dev %s`, else give one of the two networks another subnet")
-                    .formatted(kind, network, device, subnet.network(), ours, kind, network, device);
+                    .formatted(kind, network, device, subnet.network(), panalDevice, kind, network, device);
         }
     }
 
@@ -55,20 +55,20 @@ final class SubnetConflicts {
 
     /// A sentence for each conflict, which says what to do.
     ///
-    /// @param ours subnets by the interface that leads to them
-    static List<String> problems(Netlink route, Map<String, Cidr> ours) throws IOException {
-        List<ForeignPrefix> takers = listForeignPrefixes(route, ours.keySet());
-        return ours.entrySet().stream()
-                .flatMap(subnet -> takers.stream()
-                        .filter(taker -> taker.divertsTrafficOf(subnet.getValue()))
-                        .map(taker -> taker.conflictMessage(subnet.getKey(), subnet.getValue())))
+    /// @param panalSubnets subnets by the interface that leads to them
+    static List<String> problems(Netlink route, Map<String, Cidr> panalSubnets) throws IOException {
+        List<ForeignPrefix> prefixes = listForeignPrefixes(route, panalSubnets.keySet());
+        return panalSubnets.entrySet().stream()
+                .flatMap(subnet -> prefixes.stream()
+                        .filter(prefix -> prefix.divertsTrafficOf(subnet.getValue()))
+                        .map(prefix -> prefix.conflictMessage(subnet.getKey(), subnet.getValue())))
                 .toList();
     }
 
-    private static List<ForeignPrefix> listForeignPrefixes(Netlink route, Set<String> ours) throws IOException {
+    private static List<ForeignPrefix> listForeignPrefixes(Netlink route, Set<String> panalDevices) throws IOException {
         List<Routes.LinkAddress> addresses = Routes.addresses(route);
         List<Routes.Destination> routes = Routes.destinations(route);
-        List<ForeignPrefix> takers = new ArrayList<>();
+        List<ForeignPrefix> prefixes = new ArrayList<>();
         Set<Integer> indexes = new TreeSet<>();
         addresses.forEach(held -> indexes.add(held.link()));
         routes.forEach(destination -> indexes.add(destination.link()));
@@ -76,7 +76,7 @@ final class SubnetConflicts {
             // Most of the possibly hundreds of interfaces have no address, and are
             // never read.
             Optional<Links.Link> found = Links.find(route, index);
-            if (found.isEmpty() || ours.contains(found.get().name())) {
+            if (found.isEmpty() || panalDevices.contains(found.get().name())) {
                 continue;
             }
             Links.Link link = found.get();
@@ -84,7 +84,7 @@ final class SubnetConflicts {
                     .filter(held -> held.link() == link.index())
                     .map(held -> new Cidr(held.address(), held.prefix()))
                     .toList();
-            ofLink.forEach(address -> takers.add(new ForeignPrefix("address", address, link.name())));
+            ofLink.forEach(address -> prefixes.add(new ForeignPrefix("address", address, link.name())));
             routes.stream()
                     .filter(destination -> destination.link() == link.index())
                     .flatMap(destination ->
@@ -93,8 +93,8 @@ final class SubnetConflicts {
                     // each address.
                     .filter(network -> ofLink.stream()
                             .noneMatch(address -> address.network().equals(network)))
-                    .forEach(network -> takers.add(new ForeignPrefix("route", network, link.name())));
+                    .forEach(network -> prefixes.add(new ForeignPrefix("route", network, link.name())));
         }
-        return takers;
+        return prefixes;
     }
 }

@@ -35,7 +35,7 @@ final class TaskAttachments {
     /// The kernel's default for [KernelSettings#HALF_CLOSED_TIMEOUT], in seconds.
     private static final String DEFAULT_HALF_CLOSED_TIMEOUT = "60";
 
-    private final Dataplane.Environment place;
+    private final Dataplane.Environment environment;
     private final Devices devices;
     private final LocalTasks tasks;
     private final ReplyRouting replyRouting;
@@ -45,9 +45,9 @@ final class TaskAttachments {
     /// Whether the endpoints of the ingress network have [IPv6 aliases][Ipv6Aliases].
     private boolean hasAliases;
     /// Whether the last state brought the aliases back.
-    private boolean aliasesReturned;
+    private boolean wereAliasesReenabled;
 
-    private boolean adopted;
+    private boolean hasInheritedTable;
 
     /// The parts of the host's network that tasks are connected to.
     record Devices(
@@ -85,13 +85,13 @@ final class TaskAttachments {
     /// @param netfilter a socket for the host's conntrack entries
     /// @param lock the lock of the data plane
     TaskAttachments(
-            Dataplane.Environment place,
+            Dataplane.Environment environment,
             Devices devices,
             LocalTasks tasks,
             ReplyRouting replyRouting,
             Netlink netfilter,
             ReentrantLock lock) {
-        this.place = place;
+        this.environment = environment;
         this.devices = devices;
         this.tasks = tasks;
         this.replyRouting = replyRouting;
@@ -101,12 +101,12 @@ final class TaskAttachments {
 
     /// Forgets the wanted state, as at the daemon's start.
     ///
-    /// @param isOfDaemonBefore whether the host's table still has the rules of an earlier daemon, which remain
+    /// @param isTableInherited whether the host's table still has the rules of an earlier daemon, which remain
     ///     until a new state comes
-    void reset(boolean isOfDaemonBefore) {
+    void reset(boolean isTableInherited) {
         state = Optional.empty();
         hasAliases = false;
-        adopted = isOfDaemonBefore;
+        hasInheritedTable = isTableInherited;
     }
 
     /// Sets the wanted state of the cluster's networks; changes nothing in the kernel.
@@ -114,7 +114,7 @@ final class TaskAttachments {
         state = Optional.of(desired);
         boolean had = hasAliases;
         hasAliases = desired.ingress().filter(Ipv6Aliases::hasAliases).isPresent();
-        aliasesReturned = hasAliases && !had;
+        wereAliasesReenabled = hasAliases && !had;
     }
 
     boolean isGatewayUnused() {
@@ -141,18 +141,18 @@ final class TaskAttachments {
     }
     /// The conntrack entries of the host's namespace.
     private StaleConnectionCleaner.ConntrackTable hostConntrackTable() {
-        return new StaleConnectionCleaner.ConntrackTable(netfilter, place.host(), true);
+        return new StaleConnectionCleaner.ConntrackTable(netfilter, environment.host(), true);
     }
 
     /// Whether this daemon may replace the host's table: after a restart the earlier daemon's table is more
     /// complete until the first state comes.
     boolean mayReplaceTable() {
-        return state.isPresent() || !adopted;
+        return state.isPresent() || !hasInheritedTable;
     }
 
-    void reconcilePublishedPorts(List<String> found) throws IOException {
+    void reconcilePublishedPorts(List<String> problems) throws IOException {
         if (mayReplaceTable()) {
-            Set<HostPortKey> opened = devices.ports().reconcile(state, tasks.readyPlans(), tasks.pendingPlans(), found);
+            Set<HostPortKey> opened = devices.ports().reconcile(state, tasks.readyPlans(), tasks.pendingPlans(), problems);
             tasks.onPortsOpened(opened, devices.ports()::backendAddresses, hostConntrackTable());
             // After a boot, the setting exists only once the first rules have loaded conntrack.
             devices.extendHalfClosedTimeout();
@@ -163,7 +163,7 @@ final class TaskAttachments {
     }
 
     /// Configures the routes to [IPv6 aliases][Ipv6Aliases], by which IPv6 clients reach published ports.
-    void reconcileAliasRoutes(List<String> found, Deviations findings) {
+    void reconcileAliasRoutes(List<String> problems, Deviations findings) {
         try {
             devices.aliasRoutes()
                     .reconcile(
@@ -172,7 +172,7 @@ final class TaskAttachments {
                             tasks.plans(),
                             findings);
         } catch (IOException failure) {
-            found.add("published ports do not work on this node's IPv6 addresses: " + failure.getMessage());
+            problems.add("published ports do not work on this node's IPv6 addresses: " + failure.getMessage());
         }
     }
 
@@ -225,7 +225,7 @@ final class TaskAttachments {
                 .toList();
         Map<String, VethPairs.Connector> connectors = devices.vethPairs().connectors(next.task(), Set.of());
         devices.ports().reserveNew(before.task().hostPorts(), next.task().hostPorts());
-        place.planFile(next.task().taskId()).write(next);
+        environment.planFile(next.task().taskId()).write(next);
         tasks.changePlan(next);
         reconcileFilters();
         try {
@@ -247,7 +247,7 @@ final class TaskAttachments {
                 next.gatewayAddress().ifPresent(address -> devices.gateway().release(address.address()));
             }
             TaskPlan rest = before.withoutEndpoints(removed);
-            place.planFile(rest.task().taskId()).write(rest);
+            environment.planFile(rest.task().taskId()).write(rest);
             tasks.changePlan(rest);
             reconcileFilters();
             throw failure;
@@ -278,7 +278,7 @@ final class TaskAttachments {
             TaskPlan plan = allocatePlan(desired);
             tasks.addPending(plan);
             try {
-                place.planFile(desired.taskId()).write(plan);
+                environment.planFile(desired.taskId()).write(plan);
             } catch (IOException | RuntimeException failure) {
                 // A full disk, for example, must not keep the addresses
                 // and ports reserved.
@@ -312,11 +312,11 @@ final class TaskAttachments {
     private boolean needsGatewayBridge(TaskNetwork desired) {
         boolean throughIngress = desired.isInMesh(ingressId());
         boolean isOnBridge = desired.attachments().stream()
-                .anyMatch(each -> devices.bridges().find(each.networkId()).isPresent());
+                .anyMatch(attachment -> devices.bridges().find(attachment.networkId()).isPresent());
         // A macvlan or ipvlan network gives access to the outside, but no port
         // of this node leads to it.
         boolean hasParentNetwork = desired.attachments().stream()
-                .anyMatch(each -> devices.parents().find(each.networkId()).isPresent());
+                .anyMatch(attachment -> devices.parents().find(attachment.networkId()).isPresent());
         boolean needsAccess =
                 (desired.gateway() && !hasParentNetwork) || !desired.hostPorts().isEmpty();
         return needsAccess && !throughIngress && !isOnBridge;
@@ -337,7 +337,7 @@ final class TaskAttachments {
 
     private TaskNamespace createNamespace(Preparation preparation) throws IOException {
         TaskPlan plan = preparation.plan();
-        Path path = place.namespacesDirectory().resolve(plan.task().taskId());
+        Path path = environment.namespacesDirectory().resolve(plan.task().taskId());
         new NetworkNamespace(path).remove();
         TaskNamespace.Connection connection = here -> {
             devices.vethPairs().connect(plan, plan.endpoints(false), preparation.connectors(), here);
@@ -408,14 +408,14 @@ final class TaskAttachments {
     }
 
     /// Configures the IPv6 aliases of tasks that an earlier daemon has attached.
-    void configureAliases(List<String> found) {
-        tasks.configureAliases(this::outboundRoutes, aliasesReturned, found);
+    void configureAliases(List<String> problems) {
+        tasks.configureAliases(this::outboundRoutes, wereAliasesReenabled, problems);
     }
 
     private Sandbox sandbox(TaskPlan plan) {
-        Path namespace = place.namespacesDirectory().resolve(plan.task().taskId());
+        Path namespace = environment.namespacesDirectory().resolve(plan.task().taskId());
         return SandboxFiles.sandbox(
-                plan, namespace, outboundRoutes(plan), place.upstreamDnsServers().values("search"));
+                plan, namespace, outboundRoutes(plan), environment.upstreamDnsServers().values("search"));
     }
 
     /// Removes a task's network. Safe to repeat.
@@ -432,7 +432,7 @@ final class TaskAttachments {
     /// Reverts what an attach has done.
     private void rollBackAttach(TaskPlan plan) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
-            Path namespace = place.namespacesDirectory().resolve(plan.task().taskId());
+            Path namespace = environment.namespacesDirectory().resolve(plan.task().taskId());
             devices.vethPairs().disconnect(plan, new NetworkNamespace(namespace));
             releaseTask(plan);
         }
@@ -456,13 +456,13 @@ final class TaskAttachments {
         for (OverlayNetwork overlay : state.map(NetworkState::overlays).orElse(List.of())) {
             if (networkIds.contains(overlay.id())) {
                 devices.vethPairs()
-                        .handOver(plan.endpointOn(overlay.id()).orElseThrow(), tasks.membersOf(overlay), place);
+                        .handOver(plan.endpointOn(overlay.id()).orElseThrow(), tasks.membersOf(overlay), environment);
             }
         }
     }
 
     void removeFiles(String taskId) throws IOException {
-        new NetworkNamespace(place.namespacesDirectory().resolve(taskId)).remove();
-        Files.deleteIfExists(place.plansDirectory().resolve(taskId));
+        new NetworkNamespace(environment.namespacesDirectory().resolve(taskId)).remove();
+        Files.deleteIfExists(environment.plansDirectory().resolve(taskId));
     }
 }

@@ -21,13 +21,13 @@ import java.util.Set;
 /// Keeps this node's tasks apart: fills the tables of [AntiSpoofingRules], and each task's [IngressPorts].
 final class TaskFilters {
     private final Overlays overlays;
-    private final SetTable gateway;
-    private final Map<String, TaskFilterState> known = new HashMap<>();
+    private final SetTable gatewayTable;
+    private final Map<String, TaskFilterState> stateByTaskId = new HashMap<>();
 
     /// What is known of an attached task.
     private static final class TaskFilterState {
         String service = "";
-        boolean isAdmin;
+        boolean hasNetAdmin;
         Optional<IngressPorts> ports = Optional.empty();
 
         /// Its members by network id, computed from `plan`.
@@ -39,28 +39,28 @@ final class TaskFilters {
     /// @param netfilter a socket in the host's namespace
     TaskFilters(Overlays overlays, Netlink netfilter) throws IOException {
         this.overlays = overlays;
-        gateway = new SetTable(netfilter, AntiSpoofingRules.TABLE, AntiSpoofingRules::addGateway);
+        gatewayTable = new SetTable(netfilter, AntiSpoofingRules.TABLE, AntiSpoofingRules::addGateway);
     }
 
     /// See [Dataplane#configureTaskFilters].
-    void configureTask(TaskPlan plan, String service, boolean isAdmin) {
+    void configureTask(TaskPlan plan, String service, boolean hasNetAdmin) {
         TaskFilterState task = stateOf(plan);
         task.service = service;
-        task.isAdmin = isAdmin;
+        task.hasNetAdmin = hasNetAdmin;
         task.members.clear();
     }
 
     /// Whether another program has changed a table of the host since that of the gateway bridge was compared.
     boolean hasChanged() throws IOException {
-        return gateway.hasChanged();
+        return gatewayTable.hasChanged();
     }
 
     void removeTask(String taskId) {
-        known.remove(taskId);
+        stateByTaskId.remove(taskId);
     }
 
     private TaskFilterState stateOf(TaskPlan plan) {
-        TaskFilterState task = known.computeIfAbsent(plan.task().taskId(), _ -> new TaskFilterState());
+        TaskFilterState task = stateByTaskId.computeIfAbsent(plan.task().taskId(), _ -> new TaskFilterState());
         if (!task.plan.equals(Optional.of(plan))) {
             task.plan = Optional.of(plan);
             task.members.clear();
@@ -68,29 +68,29 @@ final class TaskFilters {
         return task;
     }
 
-    /// @param found receives a sentence for each table that cannot be written
-    void reconcile(NetworkState state, LocalTasks tasks, List<String> found, Deviations findings) {
+    /// @param problems receives a sentence for each table that cannot be written
+    void reconcile(NetworkState state, LocalTasks tasks, List<String> problems, Deviations findings) {
         List<TaskPlan> plans = tasks.readyPlans();
-        attempt("network " + Sandbox.GATEWAY_NETWORK, found, () -> reconcileGatewayTable(plans, findings));
+        attempt("network " + Sandbox.GATEWAY_NETWORK, problems, () -> reconcileGatewayTable(plans, findings));
         for (OverlayNetwork overlay : state.overlays()) {
             List<TaskPlan> inside = tasks.membersOf(overlay);
-            attempt("network " + overlay.name(), found, () -> reconcileOverlayTable(overlay, inside, findings));
+            attempt("network " + overlay.name(), problems, () -> reconcileOverlayTable(overlay, inside, findings));
             for (TaskPlan plan : overlay.ingress() ? inside : List.<TaskPlan>of()) {
                 TaskNamespace namespace = tasks.namespace(plan.task().taskId()).orElseThrow();
                 Set<HostPortKey> ports = state.targets().getOrDefault(stateOf(plan).service, Set.of());
                 attempt(
                         plan.owner(),
-                        found,
+                        problems,
                         () -> ingressPortsOf(plan, namespace, overlay).reconcile(ports, overlay, findings));
             }
         }
     }
 
-    private static void attempt(String where, List<String> found, NamespaceChanges.Comparison step) {
+    private static void attempt(String owner, List<String> problems, NamespaceChanges.Comparison step) {
         try {
             step.run();
         } catch (IOException failure) {
-            found.add("could not filter the packets of %s: %s".formatted(where, failure.getMessage()));
+            problems.add("could not filter the packets of %s: %s".formatted(owner, failure.getMessage()));
         }
     }
 
@@ -99,9 +99,9 @@ final class TaskFilters {
         for (TaskPlan plan : plans) {
             TaskFilterState task = stateOf(plan);
             members.addAll(task.members.computeIfAbsent(
-                    Sandbox.GATEWAY_NETWORK, _ -> AntiSpoofingRules.gatewayMembers(plan, task.isAdmin)));
+                    Sandbox.GATEWAY_NETWORK, _ -> AntiSpoofingRules.gatewayMembers(plan, task.hasNetAdmin)));
         }
-        gateway.reconcile(members, "node", findings);
+        gatewayTable.reconcile(members, "node", findings);
     }
 
     private void reconcileOverlayTable(OverlayNetwork overlay, List<TaskPlan> plans, Deviations findings) throws IOException {
@@ -113,7 +113,7 @@ final class TaskFilters {
                     overlay.id(),
                     _ -> overlay.ingress()
                             ? AntiSpoofingRules.ingressMembers(plan, endpoint)
-                            : AntiSpoofingRules.overlayMembers(plan, endpoint, task.isAdmin)));
+                            : AntiSpoofingRules.overlayMembers(plan, endpoint, task.hasNetAdmin)));
         }
         Optional<OverlayBridge> bridge = overlays.find(overlay.id());
         if (bridge.isPresent()) {
@@ -132,6 +132,6 @@ final class TaskFilters {
 
     /// Removes the host's table, because this node is in no swarm.
     void clear() throws IOException {
-        gateway.remove();
+        gatewayTable.remove();
     }
 }

@@ -11,33 +11,33 @@ import java.util.Set;
 /// A host that never replied may be behind a firewall, so nothing is known about it. Requests are counted instead of
 /// seconds, so that a daemon that was suspended does not believe that all hosts have failed.
 final class UnresponsiveHosts {
-    private static final int REQUESTS = 3;
-    private final Map<InetAddress, Integer> unanswered = new HashMap<>();
+    private static final int MISSED_PINGS_THRESHOLD = 3;
+    private final Map<InetAddress, Integer> missedPingsByHost = new HashMap<>();
 
     /// Evaluates a round, in which all hosts got a request.
     ///
     /// @param hosts all monitored hosts; others are forgotten
     /// @param replied the hosts that have replied since the last round
     void recordRound(Set<InetAddress> hosts, Set<InetAddress> replied) {
-        unanswered.keySet().retainAll(hosts);
-        unanswered.replaceAll((_, requests) -> requests + 1);
-        replied.stream().filter(hosts::contains).forEach(host -> unanswered.put(host, 0));
+        missedPingsByHost.keySet().retainAll(hosts);
+        missedPingsByHost.replaceAll((_, requests) -> requests + 1);
+        replied.stream().filter(hosts::contains).forEach(host -> missedPingsByHost.put(host, 0));
     }
 
     /// Forgets a host until it replies again.
     void forget(InetAddress host) {
-        unanswered.remove(host);
+        missedPingsByHost.remove(host);
     }
 
     /// Whether a host has missed a request, but not yet enough of them to count.
     boolean hasSuspects() {
-        return unanswered.values().stream().anyMatch(requests -> requests > 0 && requests < REQUESTS);
+        return missedPingsByHost.values().stream().anyMatch(requests -> requests > 0 && requests < MISSED_PINGS_THRESHOLD);
     }
 
     Set<InetAddress> hosts() {
         Set<InetAddress> hosts = new HashSet<>();
-        unanswered.forEach((host, requests) -> {
-            if (requests >= REQUESTS) {
+        missedPingsByHost.forEach((host, requests) -> {
+            if (requests >= MISSED_PINGS_THRESHOLD) {
                 hosts.add(host);
             }
         });

@@ -18,23 +18,23 @@ record VethPair(
     /// The pair of a task's endpoint.
     ///
     /// @param endpoint an endpoint on an overlay or on a bridge of this host
-    static VethPair of(TaskPlan plan, TaskEndpoint endpoint, Dataplane.Environment place) {
+    static VethPair of(TaskPlan plan, TaskEndpoint endpoint, Dataplane.Environment environment) {
         return new VethPair(
                 plan.owner(),
                 plan.port(endpoint),
                 endpoint.link(),
                 endpoint.address().address(),
-                namespace(plan, place));
+                namespace(plan, environment));
     }
 
     /// The pair that connects a task to the gateway bridge.
-    static VethPair ofGateway(TaskPlan plan, Cidr address, Dataplane.Environment place) {
+    static VethPair ofGateway(TaskPlan plan, Cidr address, Dataplane.Environment environment) {
         Links.NamespaceLink taskEnd = Links.NamespaceLink.of(plan.gatewayDevice(), address.address());
-        return new VethPair(plan.owner(), plan.gatewayPort(), taskEnd, address.address(), namespace(plan, place));
+        return new VethPair(plan.owner(), plan.gatewayPort(), taskEnd, address.address(), namespace(plan, environment));
     }
 
-    private static NetworkNamespace namespace(TaskPlan plan, Dataplane.Environment place) {
-        return new NetworkNamespace(place.namespacesDirectory().resolve(plan.task().taskId()));
+    private static NetworkNamespace namespace(TaskPlan plan, Dataplane.Environment environment) {
+        return new NetworkNamespace(environment.namespacesDirectory().resolve(plan.task().taskId()));
     }
 
     /// The name of the end in the namespace.

@@ -72,12 +72,12 @@ final class VethPairs {
     }
 
     /// Directs an overlay's address to one of these tasks that has it, unless one of them receives it already.
-    void handOver(TaskEndpoint shared, List<TaskPlan> plans, Dataplane.Environment place) throws IOException {
+    void handOver(TaskEndpoint shared, List<TaskPlan> plans, Dataplane.Environment environment) throws IOException {
         List<VethPair> sharers = plans.stream()
                 .flatMap(plan -> plan
                         .endpointOn(shared.networkId())
                         .filter(endpoint -> endpoint.address().equals(shared.address()))
-                        .map(endpoint -> VethPair.of(plan, endpoint, place))
+                        .map(endpoint -> VethPair.of(plan, endpoint, environment))
                         .stream())
                 .toList();
         Optional<OverlayBridge> bridge = overlays.find(shared.networkId());
@@ -142,19 +142,19 @@ final class VethPairs {
     /// Makes the veth pairs at the host's bridges match; [OverlayBridge#reconcileVethPairs] handles those of
     /// overlays.
     ///
-    /// @param found receives a sentence for each that cannot be created
-    void reconcile(List<TaskPlan> ready, Dataplane.Environment place, List<String> found, Deviations findings)
+    /// @param problems receives a sentence for each that cannot be created
+    void reconcile(List<TaskPlan> ready, Dataplane.Environment environment, List<String> problems, Deviations findings)
             throws IOException {
         Map<String, Links.Link> links = new HashMap<>();
         Links.list(host).forEach(link -> links.put(link.name(), link));
         for (TaskPlan plan : ready) {
-            restoreChildInterfaces(plan, place, found, findings);
-            for (BridgePair each : bridgePairs(plan, place)) {
-                VethPair pair = each.pair();
+            restoreChildInterfaces(plan, environment, problems, findings);
+            for (BridgePair bridgePair : bridgePairs(plan, environment)) {
+                VethPair pair = bridgePair.pair();
                 try {
-                    each.bridge().reconcileVethPair(pair, links, findings);
+                    bridgePair.bridge().reconcileVethPair(pair, links, findings);
                 } catch (IOException failure) {
-                    found.add(
+                    problems.add(
                             "%s has no interface %s: %s".formatted(pair.owner(), pair.device(), failure.getMessage()));
                 }
             }
@@ -162,14 +162,14 @@ final class VethPairs {
     }
 
     /// Creates macvlan and ipvlan interfaces again, which the kernel removes together with their parent.
-    private void restoreChildInterfaces(TaskPlan plan, Dataplane.Environment place, List<String> found, Deviations findings) {
+    private void restoreChildInterfaces(TaskPlan plan, Dataplane.Environment environment, List<String> problems, Deviations findings) {
         List<TaskEndpoint> onParents =
                 plan.endpoints().stream().filter(TaskEndpoint::isOnParent).toList();
         if (onParents.isEmpty()) {
             return;
         }
         NetworkNamespace inside =
-                new NetworkNamespace(place.namespacesDirectory().resolve(plan.task().taskId()));
+                new NetworkNamespace(environment.namespacesDirectory().resolve(plan.task().taskId()));
         try (Netlink route = Netlink.route(inside);
                 OpenDescriptor into = inside.open()) {
             for (TaskEndpoint endpoint : onParents) {
@@ -183,21 +183,21 @@ final class VethPairs {
                 }
             }
         } catch (IOException failure) {
-            found.add("%s is not connected to all of its networks: %s".formatted(plan.owner(), failure.getMessage()));
+            problems.add("%s is not connected to all of its networks: %s".formatted(plan.owner(), failure.getMessage()));
         }
     }
 
     private record BridgePair(VethPair pair, BridgeDevice bridge) {}
     /// A task's veth pairs at the host's bridges.
-    private List<BridgePair> bridgePairs(TaskPlan plan, Dataplane.Environment place) {
+    private List<BridgePair> bridgePairs(TaskPlan plan, Dataplane.Environment environment) {
         List<BridgePair> pairs = new ArrayList<>();
         for (TaskEndpoint endpoint : plan.endpoints()) {
             bridges.device(endpoint.networkId())
-                    .ifPresent(bridge -> pairs.add(new BridgePair(VethPair.of(plan, endpoint, place), bridge)));
+                    .ifPresent(bridge -> pairs.add(new BridgePair(VethPair.of(plan, endpoint, environment), bridge)));
         }
         plan.gatewayAddress()
                 .ifPresent(address ->
-                        pairs.add(new BridgePair(VethPair.ofGateway(plan, address, place), gateway.device())));
+                        pairs.add(new BridgePair(VethPair.ofGateway(plan, address, environment), gateway.device())));
         return pairs;
     }
 

@@ -15,9 +15,9 @@ import org.pcollections.PMap;
 /// The virtual addresses (VIPs) of each overlay's services, with the tasks behind them. After a change, only the
 /// changed services are read again, of possibly thousands.
 final class VirtualAddresses {
-    private static final CacheEntry NOTHING = new CacheEntry(List.of(), ServiceBackends.NONE);
-    private final Map<String, CacheEntry> last = new HashMap<>();
-    private long versions;
+    private static final CacheEntry EMPTY_CACHE_ENTRY = new CacheEntry(List.of(), ServiceBackends.NONE);
+    private final Map<String, CacheEntry> cacheByNetworkId = new HashMap<>();
+    private long lastVersion;
 
     private record CacheEntry(List<OverlayNetwork.Service> services, ServiceBackends backends) {}
 
@@ -27,22 +27,22 @@ final class VirtualAddresses {
         Map<String, ServiceBackends> found = new HashMap<>();
         for (OverlayNetwork overlay : state.overlays()) {
             if (!overlay.ingress()) {
-                CacheEntry known = last.getOrDefault(overlay.id(), NOTHING);
+                CacheEntry known = cacheByNetworkId.getOrDefault(overlay.id(), EMPTY_CACHE_ENTRY);
                 ServiceBackends backends = updateBackends(known, overlay.services());
-                last.put(overlay.id(), new CacheEntry(overlay.services(), backends));
+                cacheByNetworkId.put(overlay.id(), new CacheEntry(overlay.services(), backends));
                 found.put(overlay.id(), backends);
             }
         }
-        last.keySet().retainAll(found.keySet());
+        cacheByNetworkId.keySet().retainAll(found.keySet());
         return found;
     }
 
-    private ServiceBackends updateBackends(CacheEntry known, List<OverlayNetwork.Service> services) {
-        ListChange<OverlayNetwork.Service> change = ListChange.between(known.services(), services);
+    private ServiceBackends updateBackends(CacheEntry previous, List<OverlayNetwork.Service> services) {
+        ListChange<OverlayNetwork.Service> change = ListChange.between(previous.services(), services);
         if (change.removed().isEmpty() && change.added().isEmpty()) {
-            return known.backends();
+            return previous.backends();
         }
-        PMap<InetAddress, List<InetAddress>> tasks = known.backends().tasks();
+        PMap<InetAddress, List<InetAddress>> tasks = previous.backends().tasks();
         Set<InetAddress> changed = new HashSet<>();
         for (OverlayNetwork.Service service : change.removed()) {
             for (String vip : service.vips()) {
@@ -60,8 +60,8 @@ final class VirtualAddresses {
                 tasks = tasks.plus(address, filterSameFamily(address, backends));
             }
         }
-        versions++;
-        return new ServiceBackends(versions, known.backends().version(), tasks, changed);
+        lastVersion++;
+        return new ServiceBackends(lastVersion, previous.backends().version(), tasks, changed);
     }
 
     private static List<InetAddress> filterSameFamily(InetAddress address, List<InetAddress> backends) {

@@ -16,9 +16,9 @@ import java.util.Set;
 
 /// Sends and receives the frames of one encrypted network. Only the link's thread uses it.
 final class ActiveNetwork {
-    private static final int FRAMES_AT_ONCE = 64;
+    private static final int FRAMES_PER_BATCH_MAX = 64;
     private static final int MAC_BYTES = 6;
-    private static final int LARGEST_FRAME = UdpSocket.LARGEST - Frames.HEADER_BYTES - Frames.TAG_BYTES;
+    private static final int FRAME_BYTES_MAX = UdpSocket.DATAGRAM_BYTES_MAX - Frames.HEADER_BYTES - Frames.TAG_BYTES;
 
     private final SharedResources shared;
     private final TunnelDevice device;
@@ -44,11 +44,11 @@ final class ActiveNetwork {
     /// Buffers for the frame and the packet that are being processed.
     static final class Buffers {
         final MemorySegment nativeFrame;
-        final byte[] frame = new byte[UdpSocket.LARGEST];
-        final byte[] packet = new byte[UdpSocket.LARGEST];
+        final byte[] frame = new byte[UdpSocket.DATAGRAM_BYTES_MAX];
+        final byte[] packet = new byte[UdpSocket.DATAGRAM_BYTES_MAX];
 
         Buffers(Arena arena) {
-            nativeFrame = arena.allocate(UdpSocket.LARGEST, 8);
+            nativeFrame = arena.allocate(UdpSocket.DATAGRAM_BYTES_MAX, 8);
         }
     }
 
@@ -84,13 +84,13 @@ final class ActiveNetwork {
     ///
     /// @param hosts the peers for which the kernels on both sides encrypt
     record IpsecState(Set<InetAddress> hosts, KernelEncryption.InstalledState installed) {
-        static final IpsecState NOT = new IpsecState(Set.of(), KernelEncryption.InstalledState.NOTHING);
+        static final IpsecState NONE = new IpsecState(Set.of(), KernelEncryption.InstalledState.NOTHING);
     }
 
     IpsecState ipsecState() {
         return kernelTunnels
                 .map(tunnels -> new IpsecState(tunnels.confirmedPeers(), tunnels.expectedKernelState()))
-                .orElse(IpsecState.NOT);
+                .orElse(IpsecState.NONE);
     }
 
     /// Applies new orders. Keys that were replaced are never used again.
@@ -162,7 +162,7 @@ final class ActiveNetwork {
     /// @throws IOException if the interface was removed
     void sendFrames() throws IOException {
         byte[] frame = shared.buffers().frame;
-        for (int i = 0; i < FRAMES_AT_ONCE; i++) {
+        for (int i = 0; i < FRAMES_PER_BATCH_MAX; i++) {
             int length = device.tap().read(shared.buffers().nativeFrame);
             if (length < 0) {
                 break;
@@ -174,7 +174,7 @@ final class ActiveNetwork {
     }
 
     private void sendFrame(byte[] frame, int length) {
-        if (length < 2 * MAC_BYTES + 2 || length > LARGEST_FRAME) {
+        if (length < 2 * MAC_BYTES + 2 || length > FRAME_BYTES_MAX) {
             return;
         }
         Inet4Address host = desired.hostOfMac().get(destinationMac(frame));
@@ -260,11 +260,11 @@ final class ActiveNetwork {
         if (isResponse) {
             peer.drainQueuedFrames().forEach(frame -> encryptAndSend(peer, frame, frame.length));
         }
-        boolean hasNews = kernelTunnels.isPresent() && updateTunnels(kernelTunnels.get(), handshake, isResponse);
+        boolean mustNotifyPeer = kernelTunnels.isPresent() && updateTunnels(kernelTunnels.get(), handshake, isResponse);
         if (handshake.challenge() != 0) {
             long challenge = peer.isCurrentRun(handshake.runId()) ? 0 : peer.challenge(shared.random());
             sendHandshake(peer, challenge, handshake.challenge());
-        } else if (hasNews) {
+        } else if (mustNotifyPeer) {
             sendHandshake(peer, 0, 0);
         }
     }

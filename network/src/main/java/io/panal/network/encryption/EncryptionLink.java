@@ -30,7 +30,7 @@ public final class EncryptionLink implements Closeable {
             Math.max(KernelEncryption.OVERHEAD_BYTES, 14 + Frames.HEADER_BYTES + Frames.TAG_BYTES + 8 + 20);
 
     private static final System.Logger LOG = System.getLogger(EncryptionLink.class.getName());
-    private static final int DESCRIPTORS_AT_ONCE = 16;
+    private static final int EPOLL_EVENTS_MAX = 16;
 
     private final Arena arena = Arena.ofShared();
     private final SecureRandom random = new SecureRandom();
@@ -38,9 +38,9 @@ public final class EncryptionLink implements Closeable {
     private final UdpSocket datagrams;
     private final ActiveNetwork.SharedResources shared;
     private final Runnable onDirectPeers;
-    private final Queue<Runnable> submitted = new ConcurrentLinkedQueue<>();
-    private final Set<String> active = ConcurrentHashMap.newKeySet();
-    private final Map<String, ActiveNetwork.IpsecState> direct = new ConcurrentHashMap<>();
+    private final Queue<Runnable> pendingActions = new ConcurrentLinkedQueue<>();
+    private final Set<String> activeNetworkIds = ConcurrentHashMap.newKeySet();
+    private final Map<String, ActiveNetwork.IpsecState> ipsecStateByNetwork = new ConcurrentHashMap<>();
     private final Thread thread = LastingThreads.platform("encryption").unstarted(this::runEventLoop);
     /// Used only by the thread.
     private final Map<String, ActiveNetwork> networks = new HashMap<>();
@@ -101,7 +101,7 @@ public final class EncryptionLink implements Closeable {
 
     /// Whether a network has been started and has not failed.
     public boolean isActive(String network) {
-        return active.contains(network);
+        return activeNetworkIds.contains(network);
     }
 
     /// The nodes for which the kernels on both sides encrypt a network's frames. Frames for other nodes go to the
@@ -111,7 +111,7 @@ public final class EncryptionLink implements Closeable {
     }
 
     private ActiveNetwork.IpsecState ipsecStateOf(String network) {
-        return direct.getOrDefault(network, ActiveNetwork.IpsecState.NOT);
+        return ipsecStateByNetwork.getOrDefault(network, ActiveNetwork.IpsecState.NONE);
     }
 
     /// Whether the kernel still has all associations and policies of a network.
@@ -128,7 +128,7 @@ public final class EncryptionLink implements Closeable {
     ///
     /// @param device the link closes it when the network is stopped, or started with another one
     public void start(EncryptedNetwork desired, TunnelDevice device) throws IOException {
-        active.add(desired.id());
+        activeNetworkIds.add(desired.id());
         submit(() -> activateNetwork(desired, device));
     }
 
@@ -145,7 +145,7 @@ public final class EncryptionLink implements Closeable {
 
     /// Stops a network. Safe to repeat.
     public void stop(String network) throws IOException {
-        active.remove(network);
+        activeNetworkIds.remove(network);
         submit(() -> close(network));
     }
 
@@ -177,7 +177,7 @@ public final class EncryptionLink implements Closeable {
             step.run();
             ActiveNetwork.IpsecState before = ipsecStateOf(active.id());
             ActiveNetwork.IpsecState now = active.ipsecState();
-            direct.put(active.id(), now);
+            ipsecStateByNetwork.put(active.id(), now);
             if (!now.hosts().equals(before.hosts())) {
                 onDirectPeers.run();
             }
@@ -187,13 +187,13 @@ public final class EncryptionLink implements Closeable {
     }
 
     private void submit(Runnable work) throws IOException {
-        submitted.add(work);
+        pendingActions.add(work);
         epoll.wake();
     }
 
     private void activateNetwork(EncryptedNetwork desired, TunnelDevice device) {
         close(desired.id());
-        active.add(desired.id());
+        activeNetworkIds.add(desired.id());
         try {
             ActiveNetwork network = create(desired, device);
             networks.put(desired.id(), network);
@@ -215,14 +215,14 @@ public final class EncryptionLink implements Closeable {
     }
 
     private void close(String network) {
-        active.remove(network);
-        direct.remove(network);
+        activeNetworkIds.remove(network);
+        ipsecStateByNetwork.remove(network);
         Optional.ofNullable(networks.remove(network)).ifPresent(EncryptionLink::close);
     }
 
-    private static void close(ActiveNetwork gone) {
+    private static void close(ActiveNetwork network) {
         try {
-            gone.device().close();
+            network.device().close();
         } catch (IOException failure) {
             LOG.log(Level.WARNING, "could not close a socket of an encrypted network", failure);
         }
@@ -237,7 +237,7 @@ public final class EncryptionLink implements Closeable {
     }
 
     private void runEventLoop() {
-        int[] ready = new int[DESCRIPTORS_AT_ONCE];
+        int[] ready = new int[EPOLL_EVENTS_MAX];
         try {
             while (!closed) {
                 int count = epoll.await(ready);
@@ -251,12 +251,12 @@ public final class EncryptionLink implements Closeable {
         } finally {
             runPendingActions();
             networks.values().forEach(EncryptionLink::close);
-            active.clear();
+            activeNetworkIds.clear();
         }
     }
 
     private void runPendingActions() {
-        for (Runnable task = submitted.poll(); task != null; task = submitted.poll()) {
+        for (Runnable task = pendingActions.poll(); task != null; task = pendingActions.poll()) {
             task.run();
         }
     }

@@ -13,7 +13,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// packet (1 byte), the VXLAN id (3), the key's generation (4), the sender's run id (8), and the frame's number (8),
 /// which is also the nonce.
 final class Frames {
-    static final byte KIND = 1;
+    static final byte PACKET_TYPE = 1;
     static final int HEADER_BYTES = 24;
     static final int TAG_BYTES = 16;
 
@@ -28,7 +28,7 @@ final class Frames {
     record Header(int vni, int generation, long sender, long number) {
         /// Reads a header; empty if the packet is not an encrypted frame.
         static Optional<Header> read(byte[] packet, int length) {
-            if (length <= HEADER_BYTES + TAG_BYTES || packet[0] != KIND) {
+            if (length <= HEADER_BYTES + TAG_BYTES || packet[0] != PACKET_TYPE) {
                 return Optional.empty();
             }
             ByteBuffer bytes = ByteBuffer.wrap(packet);
@@ -38,7 +38,7 @@ final class Frames {
 
         private void write(byte[] packet) {
             ByteBuffer.wrap(packet)
-                    .putInt((KIND << VNI_BITS) | vni)
+                    .putInt((PACKET_TYPE << VNI_BITS) | vni)
                     .putInt(generation)
                     .putLong(sender)
                     .putLong(number);

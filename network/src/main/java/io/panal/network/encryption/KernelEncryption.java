@@ -20,7 +20,7 @@ public final class KernelEncryption implements Closeable {
     static final int OVERHEAD_BYTES = 20 + 16 + 20 + 8 + 8 + 14 + 3 + 2 + 16;
 
     /// Distinguishes Panal's interface ids from those of other programs that use IPsec.
-    private static final int OURS = 0x50 << 24;
+    private static final int INTERFACE_ID_PREFIX = 0x50 << 24;
 
     private final Netlink xfrm;
     private final KernelNotifications notifications;
@@ -51,7 +51,7 @@ public final class KernelEncryption implements Closeable {
                     Netlink xfrm = Netlink.xfrmHere()) {
                 int interfaceId = interfaceId(1);
                 route.send(Links.ipsec("esp0", interfaceId));
-                Xfrm.Association probe = new Xfrm.Association(here, here, OURS);
+                Xfrm.Association probe = new Xfrm.Association(here, here, INTERFACE_ID_PREFIX);
                 xfrm.send(Xfrm.add(probe, interfaceId, new byte[Xfrm.KEY_BYTES]), Xfrm.inboundPolicy(interfaceId));
                 return true;
             } catch (KernelException _) {
@@ -79,7 +79,7 @@ public final class KernelEncryption implements Closeable {
 
     /// The id of a network's IPsec interface, associations and policies.
     public static int interfaceId(int vni) {
-        return OURS | vni;
+        return INTERFACE_ID_PREFIX | vni;
     }
 
     Netlink xfrm() {

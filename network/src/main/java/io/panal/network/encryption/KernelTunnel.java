@@ -14,16 +14,16 @@ import java.util.stream.Stream;
 /// The keys are derived from both run ids, and each key serves only one association: the kernel numbers packets from
 /// one in each new association, and must never use a number twice with the same key.
 final class KernelTunnel {
-    private static final int TIMEOUT = 20;
+    private static final int LOSS_REPORTS_BEFORE_WARNING = 20;
 
     private final KernelEncryption kernel;
     private final Peer.Context context;
     private final Ends ends;
-    private final Map<Integer, Xfrm.Association> inbound = new HashMap<>();
-    private final Map<Integer, Xfrm.Association> outbound = new HashMap<>();
+    private final Map<Integer, Xfrm.Association> inboundByGeneration = new HashMap<>();
+    private final Map<Integer, Xfrm.Association> outboundByGeneration = new HashMap<>();
     private PeerState peerState = PeerState.UNKNOWN;
     private boolean hasReceived;
-    private int missing;
+    private int lossReports;
 
     /// @param local source address of this host
     /// @param peerRun run id of the peer
@@ -59,29 +59,29 @@ final class KernelTunnel {
     ///
     /// @return whether to log a warning now, which is true once
     boolean recordLossReport() {
-        missing++;
-        return missing == TIMEOUT;
+        lossReports++;
+        return lossReports == LOSS_REPORTS_BEFORE_WARNING;
     }
 
     /// Adds associations for all keys that the peer may use, and encrypts with the current key.
     void update(OverlayKeys keys) throws IOException {
         for (int generation : keys.secrets().keySet()) {
-            if (!inbound.containsKey(generation)) {
+            if (!inboundByGeneration.containsKey(generation)) {
                 byte[] material = deriveKeyMaterial(keys, generation, ends.peerRun(), context.runId());
-                inbound.put(generation, addAssociation(ends.peer(), ends.local(), material));
+                inboundByGeneration.put(generation, addAssociation(ends.peer(), ends.local(), material));
             }
         }
         int present = keys.present();
-        if (!outbound.containsKey(present)) {
+        if (!outboundByGeneration.containsKey(present)) {
             byte[] material = deriveKeyMaterial(keys, present, context.runId(), ends.peerRun());
             Xfrm.Association next = addAssociation(ends.local(), ends.peer(), material);
-            outbound.put(present, next);
+            outboundByGeneration.put(present, next);
             kernel.xfrm().send(Xfrm.outboundPolicy(ends.peer(), next, interfaceId()));
         }
         // Packets encrypted with the previous key may still arrive, so its association remains
         // until the managers remove the key.
-        removeRetiredAssociations(inbound, keys);
-        removeRetiredAssociations(outbound, keys);
+        removeRetiredAssociations(inboundByGeneration, keys);
+        removeRetiredAssociations(outboundByGeneration, keys);
     }
 
     private byte[] deriveKeyMaterial(OverlayKeys keys, int generation, long sender, long receiver) {
@@ -115,13 +115,13 @@ final class KernelTunnel {
     }
 
     void readCounters() throws IOException {
-        for (Xfrm.Association association : inbound.values()) {
+        for (Xfrm.Association association : inboundByGeneration.values()) {
             hasReceived = hasReceived || Xfrm.isUsed(kernel.xfrm(), association);
         }
     }
 
     Stream<Xfrm.Association> associations() {
-        return Stream.concat(inbound.values().stream(), outbound.values().stream());
+        return Stream.concat(inboundByGeneration.values().stream(), outboundByGeneration.values().stream());
     }
 
     /// Removes the associations from the kernel.

@@ -26,22 +26,22 @@ final class KernelTunnels {
     private final KernelEncryption kernel;
     private final Inet4Address local;
     private final Peer.Context context;
-    private final DatagramChannel inside;
+    private final DatagramChannel testPacketSocket;
     private final Map<InetAddress, KernelTunnel> tunnels = new HashMap<>();
     /// All run ids of peers so far. A run id is never used again, because its keys would start with the first
     /// number again.
-    private final Set<Long> usedRuns = new HashSet<>();
+    private final Set<Long> usedPeerRunIds = new HashSet<>();
     /// Associations of an earlier daemon. They decrypt a peer's packets until the peer has agreed on new ones with
     /// this run.
-    private List<Xfrm.Association> leftovers;
+    private List<Xfrm.Association> staleAssociations;
     private Optional<OverlayKeys> keys = Optional.empty();
 
-    private KernelTunnels(LocalSide ends, Peer.Context context, List<Xfrm.Association> leftovers) {
+    private KernelTunnels(LocalSide ends, Peer.Context context, List<Xfrm.Association> staleAssociations) {
         this.kernel = ends.kernel();
         this.local = ends.local();
-        this.inside = ends.inside();
+        this.testPacketSocket = ends.inside();
         this.context = context;
-        this.leftovers = leftovers;
+        this.staleAssociations = staleAssociations;
     }
 
     /// This node's side of the tunnels.
@@ -66,14 +66,14 @@ final class KernelTunnels {
             tunnel.update(next);
         }
         if (keys.isPresent()) {
-            remove(leftovers);
+            remove(staleAssociations);
         }
         keys = Optional.of(next);
     }
 
-    private void remove(List<Xfrm.Association> some) throws IOException {
-        kernel.xfrm().send(some.stream().map(Xfrm::remove).toList());
-        leftovers = leftovers.stream().filter(each -> !some.contains(each)).toList();
+    private void remove(List<Xfrm.Association> associations) throws IOException {
+        kernel.xfrm().send(associations.stream().map(Xfrm::remove).toList());
+        staleAssociations = staleAssociations.stream().filter(association -> !associations.contains(association)).toList();
     }
 
     /// Handles a peer's run id that a handshake has confirmed.
@@ -90,7 +90,7 @@ final class KernelTunnels {
                 tunnels.remove(peer);
                 previous.remove();
             }
-            if (!usedRuns.add(peerRun)) {
+            if (!usedPeerRunIds.add(peerRun)) {
                 return false;
             }
             tunnel.update(keys.orElseThrow());
@@ -101,7 +101,7 @@ final class KernelTunnels {
                     Level.WARNING,
                     () -> "the kernel refused to encrypt; the daemon encrypts instead network=%s node=%s reason=%s"
                             .formatted(context.network(), peer.getHostAddress(), refused.getMessage()));
-            leftovers = Stream.concat(leftovers.stream(), tunnel.associations()).toList();
+            staleAssociations = Stream.concat(staleAssociations.stream(), tunnel.associations()).toList();
             return false;
         }
     }
@@ -118,8 +118,8 @@ final class KernelTunnels {
         boolean decrypts = handshake.decrypts() == context.runId();
         if (decrypts && handshake.hasReceived()) {
             tunnel.setPeerState(KernelTunnel.PeerState.CONFIRMED);
-            remove(leftovers.stream()
-                    .filter(each -> each.from().equals(peer) || each.to().equals(peer))
+            remove(staleAssociations.stream()
+                    .filter(association -> association.from().equals(peer) || association.to().equals(peer))
                     .toList());
         } else if (!decrypts && isResponse && handshake.challenge() == 0) {
             // The peer knows this run, but its kernel does not decrypt.
@@ -153,7 +153,7 @@ final class KernelTunnels {
 
     private void sendTestPacket(InetAddress peer) {
         try {
-            inside.send(ByteBuffer.allocate(1), new InetSocketAddress(peer, DISCARD_PORT));
+            testPacketSocket.send(ByteBuffer.allocate(1), new InetSocketAddress(peer, DISCARD_PORT));
         } catch (IOException _) {
             // The interface may not exist yet, or a firewall blocks IPsec. The peer
             // then reports that nothing arrived, and the next handshake sends

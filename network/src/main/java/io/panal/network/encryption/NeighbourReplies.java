@@ -7,9 +7,9 @@ import java.util.function.LongPredicate;
 /// Answers ARP requests (RFC 826) and neighbour solicitations (RFC 4861) for remote endpoints. No other node must be
 /// request, because an endpoint's MAC follows from its address.
 final class NeighbourReplies {
-    private static final int TYPE_OFFSET = 12;
-    private static final int ARP = 0x0806;
-    private static final int IPV6 = 0x86dd;
+    private static final int ETHER_TYPE_OFFSET = 12;
+    private static final int ETHER_TYPE_ARP = 0x0806;
+    private static final int ETHER_TYPE_IPV6 = 0x86dd;
     private static final int ARP_BYTES = 42;
     private static final int ARP_REQUEST = 1;
     private static final int ARP_REPLY = 2;
@@ -19,54 +19,54 @@ final class NeighbourReplies {
     private static final byte SOLICITATION = (byte) 135;
     private static final byte ADVERTISEMENT = (byte) 136;
     private static final int SOLICITED_AND_OVERRIDE = 0x60000000;
-    private static final long ENDPOINT = 0x0242L << 32;
+    private static final long ENDPOINT_MAC_PREFIX = 0x0242L << 32;
 
     private NeighbourReplies() {}
 
-    /// @param known whether a remote endpoint has this MAC
+    /// @param isRemoteMac whether a remote endpoint has this MAC
     /// @return the reply frame; empty if the frame is no such request, or asks for another address
-    static Optional<byte[]> reply(byte[] frame, int length, LongPredicate known) {
+    static Optional<byte[]> reply(byte[] frame, int length, LongPredicate isRemoteMac) {
         ByteBuffer request = ByteBuffer.wrap(frame, 0, length);
-        int type = request.getShort(TYPE_OFFSET) & 0xffff;
-        if (type == ARP && length >= ARP_BYTES && request.getShort(20) == ARP_REQUEST) {
-            return arpReply(frame, known);
+        int type = request.getShort(ETHER_TYPE_OFFSET) & 0xffff;
+        if (type == ETHER_TYPE_ARP && length >= ARP_BYTES && request.getShort(20) == ARP_REQUEST) {
+            return arpReply(frame, isRemoteMac);
         }
-        boolean isSolicitation = type == IPV6
+        boolean isSolicitation = type == ETHER_TYPE_IPV6
                 && length >= SOLICITATION_BYTES
                 && request.get(20) == ICMPV6
                 && request.get(54) == SOLICITATION;
-        return isSolicitation ? neighbourAdvertisement(frame, known) : Optional.empty();
+        return isSolicitation ? neighbourAdvertisement(frame, isRemoteMac) : Optional.empty();
     }
 
-    private static Optional<byte[]> arpReply(byte[] frame, LongPredicate known) {
+    private static Optional<byte[]> arpReply(byte[] frame, LongPredicate isRemoteMac) {
         ByteBuffer request = ByteBuffer.wrap(frame);
         long mac = mac(request.getInt(38));
         // A host that asks for its own address looks for duplicates, and must get no reply.
-        if (!known.test(mac) || request.getInt(28) == request.getInt(38)) {
+        if (!isRemoteMac.test(mac) || request.getInt(28) == request.getInt(38)) {
             return Optional.empty();
         }
         ByteBuffer reply = ByteBuffer.allocate(ARP_BYTES);
         reply.put(frame, 6, 6);
         putMac(reply, mac);
-        reply.put(frame, TYPE_OFFSET, 8).putShort((short) ARP_REPLY);
+        reply.put(frame, ETHER_TYPE_OFFSET, 8).putShort((short) ARP_REPLY);
         putMac(reply, mac);
         reply.putInt(request.getInt(38)).put(frame, 22, 10);
         return Optional.of(reply.array());
     }
 
-    private static Optional<byte[]> neighbourAdvertisement(byte[] frame, LongPredicate known) {
+    private static Optional<byte[]> neighbourAdvertisement(byte[] frame, LongPredicate isRemoteMac) {
         ByteBuffer request = ByteBuffer.wrap(frame);
         long mac = mac(request.getInt(74));
         // Duplicate address detection uses the unspecified source address. The managers assign
         // each address only once.
         boolean isUnspecified = request.getLong(22) == 0 && request.getLong(30) == 0;
-        if (!known.test(mac) || isUnspecified) {
+        if (!isRemoteMac.test(mac) || isUnspecified) {
             return Optional.empty();
         }
         ByteBuffer reply = ByteBuffer.allocate(ADVERTISEMENT_BYTES);
         reply.put(frame, 6, 6);
         putMac(reply, mac);
-        reply.putShort((short) IPV6).putInt(6 << 28).putShort((short) 32).put((byte) ICMPV6);
+        reply.putShort((short) ETHER_TYPE_IPV6).putInt(6 << 28).putShort((short) 32).put((byte) ICMPV6);
         reply.put((byte) 255).put(frame, 62, 16).put(frame, 22, 16);
         reply.put(ADVERTISEMENT).put((byte) 0).putShort((short) 0).putInt(SOLICITED_AND_OVERRIDE);
         reply.put(frame, 62, 16).put((byte) 2).put((byte) 1);
@@ -77,17 +77,17 @@ final class NeighbourReplies {
 
     /// The checksum of the ICMPv6 message, including the pseudo header (RFC 4443, RFC 1071).
     private static short checksum(ByteBuffer frame) {
-        int sum = 32 + ICMPV6;
+        int total = 32 + ICMPV6;
         for (int at = 22; at < ADVERTISEMENT_BYTES; at += 2) {
-            sum += frame.getShort(at) & 0xffff;
+            total += frame.getShort(at) & 0xffff;
         }
-        sum = (sum & 0xffff) + (sum >>> 16);
-        return (short) ~(sum + (sum >>> 16));
+        total = (total & 0xffff) + (total >>> 16);
+        return (short) ~(total + (total >>> 16));
     }
 
     /// @param address the last four bytes of an endpoint's address
     private static long mac(int address) {
-        return ENDPOINT | Integer.toUnsignedLong(address);
+        return ENDPOINT_MAC_PREFIX | Integer.toUnsignedLong(address);
     }
 
     private static void putMac(ByteBuffer frame, long mac) {

@@ -14,19 +14,19 @@ import java.util.OptionalLong;
 /// Another node of an encrypted network: its current run id, and the keys for frames to and from it. It is kept as
 /// long as the network is on this node, so that frame numbers never start again.
 final class Peer {
-    private static final int WAITING_MOST = 32;
-    private static final long CONTACT_PAUSE_NANOS = 200_000_000;
-    private static final long LONG_NANOS = 10_000_000_000L;
+    private static final int QUEUED_FRAMES_MAX = 32;
+    private static final long HANDSHAKE_INTERVAL_MIN_NANOS = 200_000_000;
+    private static final long HANDSHAKE_REFRESH_NANOS = 10_000_000_000L;
 
     private final byte[] address;
     private final Context context;
-    private final Deque<byte[]> waiting = new ArrayDeque<>();
+    private final Deque<byte[]> queuedFrames = new ArrayDeque<>();
     private final Map<Integer, Frames.Decryptor> decryptors = new HashMap<>();
     private OptionalLong runId = OptionalLong.empty();
     private Optional<CachedEncryptor> encryption = Optional.empty();
     private long challenge;
-    private long number;
-    private long contactedAt;
+    private long lastSequenceNumber;
+    private long lastHandshakeNanos;
 
     /// What all peers in one network share.
     ///
@@ -39,7 +39,7 @@ final class Peer {
     Peer(byte[] address, Context context, long now) {
         this.address = address.clone();
         this.context = context;
-        contactedAt = now - CONTACT_PAUSE_NANOS;
+        lastHandshakeNanos = now - HANDSHAKE_INTERVAL_MIN_NANOS;
     }
 
     InetAddress host() {
@@ -64,13 +64,13 @@ final class Peer {
 
     /// Whether to send a handshake now. After true it returns false for a while.
     boolean tryAcquireHandshake(long now) {
-        boolean mayContact = now - contactedAt >= CONTACT_PAUSE_NANOS;
-        contactedAt = mayContact ? now : contactedAt;
+        boolean mayContact = now - lastHandshakeNanos >= HANDSHAKE_INTERVAL_MIN_NANOS;
+        lastHandshakeNanos = mayContact ? now : lastHandshakeNanos;
         return mayContact;
     }
 
     boolean isHandshakeRefreshDue(long now) {
-        return now - contactedAt >= LONG_NANOS;
+        return now - lastHandshakeNanos >= HANDSHAKE_REFRESH_NANOS;
     }
 
     /// The challenge for the peer; it stays the same until the peer has responded.
@@ -95,22 +95,22 @@ final class Peer {
 
     /// Keeps a frame until the peer's run id is known. If the queue is full, the oldest frame is dropped.
     void queueFrame(byte[] frame) {
-        if (waiting.size() == WAITING_MOST) {
-            waiting.removeFirst();
+        if (queuedFrames.size() == QUEUED_FRAMES_MAX) {
+            queuedFrames.removeFirst();
         }
-        waiting.add(frame);
+        queuedFrames.add(frame);
     }
 
     List<byte[]> drainQueuedFrames() {
-        List<byte[]> kept = new ArrayList<>(waiting);
-        waiting.clear();
+        List<byte[]> kept = new ArrayList<>(queuedFrames);
+        queuedFrames.clear();
         return kept;
     }
 
     /// The header of the next frame. Numbers are never used again, not even with another key.
     Frames.Header nextHeader(OverlayKeys keys) {
-        number++;
-        return new Frames.Header(context.vni(), keys.present(), context.runId(), number);
+        lastSequenceNumber++;
+        return new Frames.Header(context.vni(), keys.present(), context.runId(), lastSequenceNumber);
     }
 
     Frames.Encryptor encryptor(OverlayKeys keys) {

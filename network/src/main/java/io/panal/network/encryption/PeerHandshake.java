@@ -31,17 +31,17 @@ record PeerHandshake(
         long decrypts,
         boolean hasReceived,
         InetAddress from) {
-    static final byte KIND = 2;
+    static final byte PACKET_TYPE = 2;
 
     private static final int CONTENT_BYTES = 45;
     private static final int TAG_BYTES = 16;
-    private static final int BYTES = CONTENT_BYTES + TAG_BYTES;
+    private static final int PACKET_BYTES = CONTENT_BYTES + TAG_BYTES;
     private static final int VNI_BITS = 24;
     private static final int ADDRESS_BYTES = 4;
 
     /// Reads a message; empty if the packet is none. Its sender is unknown until [#isAuthentic] has checked it.
     static Optional<PeerHandshake> read(byte[] packet, int length) throws UnknownHostException {
-        if (length != BYTES || packet[0] != KIND) {
+        if (length != PACKET_BYTES || packet[0] != PACKET_TYPE) {
             return Optional.empty();
         }
         ByteBuffer bytes = ByteBuffer.wrap(packet);
@@ -58,8 +58,8 @@ record PeerHandshake(
 
     /// @param to the receiver's address, as other nodes know it
     byte[] encode(byte[] key, byte[] to) {
-        ByteBuffer packet = ByteBuffer.allocate(BYTES);
-        packet.putInt((KIND << VNI_BITS) | vni).putInt(generation).putLong(runId);
+        ByteBuffer packet = ByteBuffer.allocate(PACKET_BYTES);
+        packet.putInt((PACKET_TYPE << VNI_BITS) | vni).putInt(generation).putLong(runId);
         packet.putLong(challenge).putLong(response).putLong(decrypts);
         packet.put((byte) (hasReceived ? 1 : 0)).put(from.getAddress());
         packet.put(computeHmac(key, packet.array(), to), 0, TAG_BYTES);
@@ -68,7 +68,7 @@ record PeerHandshake(
 
     /// Whether a sender with the key has written the packet for this receiver.
     static boolean isAuthentic(byte[] packet, byte[] key, byte[] receiver) {
-        byte[] actual = Arrays.copyOfRange(packet, CONTENT_BYTES, BYTES);
+        byte[] actual = Arrays.copyOfRange(packet, CONTENT_BYTES, PACKET_BYTES);
         return MessageDigest.isEqual(actual, Arrays.copyOf(computeHmac(key, packet, receiver), TAG_BYTES));
     }
 

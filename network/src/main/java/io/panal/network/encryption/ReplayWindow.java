@@ -10,27 +10,27 @@ final class ReplayWindow {
 
     private static final int WORDS = WIDTH / 64;
 
-    private final long[] seen = new long[WORDS];
-    private long highest;
+    private final long[] acceptedBitmap = new long[WORDS];
+    private long highestAccepted;
 
     /// Whether a number may be accepted; 0 never.
     boolean isAcceptable(long number) {
-        if (number <= 0 || highest - number >= WIDTH - 64) {
+        if (number <= 0 || highestAccepted - number >= WIDTH - 64) {
             return false;
         }
-        return number > highest || (seen[wordIndex(number)] & bitMask(number)) == 0;
+        return number > highestAccepted || (acceptedBitmap[wordIndex(number)] & bitMask(number)) == 0;
     }
 
     /// Marks a number as accepted. Call it only after the frame's tag has been verified.
     void mark(long number) {
-        if (number > highest) {
-            long steps = Math.min(WORDS, (number >>> 6) - (highest >>> 6));
-            for (long word = (highest >>> 6) + 1; steps > 0; word++, steps--) {
-                seen[(int) (word & (WORDS - 1))] = 0;
+        if (number > highestAccepted) {
+            long steps = Math.min(WORDS, (number >>> 6) - (highestAccepted >>> 6));
+            for (long word = (highestAccepted >>> 6) + 1; steps > 0; word++, steps--) {
+                acceptedBitmap[(int) (word & (WORDS - 1))] = 0;
             }
-            highest = number;
+            highestAccepted = number;
         }
-        seen[wordIndex(number)] |= bitMask(number);
+        acceptedBitmap[wordIndex(number)] |= bitMask(number);
     }
 
     private static int wordIndex(long number) {

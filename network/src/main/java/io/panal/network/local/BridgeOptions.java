@@ -21,16 +21,16 @@ record BridgeOptions(String device, boolean isIccEnabled, boolean masquerade, St
     static final String BINDING = "com.docker.network.bridge.host_binding_ipv4";
     static final String MTU = "com.docker.network.driver.mtu";
     /// These two end with the family's number.
-    private static final String MODE = "com.docker.network.bridge.gateway_mode_ipv";
+    private static final String GATEWAY_MODE_PREFIX = "com.docker.network.bridge.gateway_mode_ipv";
 
-    private static final String SOURCE = "com.docker.network.host_ipv";
+    private static final String HOST_IP_PREFIX = "com.docker.network.host_ipv";
     private static final Map<String, BridgeNetwork.Mode> MODES = Map.of(
             "nat", BridgeNetwork.Mode.NAT,
             "nat-unprotected", BridgeNetwork.Mode.NAT_UNPROTECTED,
             "routed", BridgeNetwork.Mode.ROUTED,
             "isolated", BridgeNetwork.Mode.ISOLATED);
-    private static final int DEVICE_CHARACTERS = 15;
-    private static final int LARGEST_MTU = 65_535;
+    private static final int INTERFACE_NAME_LENGTH_MAX = 15;
+    private static final int MTU_MAX = 65_535;
 
     /// @throws InvalidNetworkException in dockerd's words
     static BridgeOptions of(Map<String, String> options) throws InvalidNetworkException {
@@ -48,31 +48,31 @@ record BridgeOptions(String device, boolean isIccEnabled, boolean masquerade, St
     static BridgeNetwork.Gateway parseGateway(Map<String, String> options, boolean ipv6, boolean isInternal)
             throws InvalidNetworkException {
         String family = ipv6 ? "6" : "4";
-        String word = options.getOrDefault(MODE + family, "nat");
+        String word = options.getOrDefault(GATEWAY_MODE_PREFIX + family, "nat");
         BridgeNetwork.Mode mode = MODES.get(word);
         if (mode == null) {
             throw InvalidNetworkException.invalid(
-                    "failed to parse %s value: %s (unknown gateway mode %2$s)".formatted(MODE + family, word));
+                    "failed to parse %s value: %s (unknown gateway mode %2$s)".formatted(GATEWAY_MODE_PREFIX + family, word));
         }
         if (mode == BridgeNetwork.Mode.ISOLATED && !isInternal) {
             throw InvalidNetworkException.invalid("gateway mode 'isolated' can only be used for an internal network");
         }
-        String text = options.getOrDefault(SOURCE + family, "");
+        String text = options.getOrDefault(HOST_IP_PREFIX + family, "");
         Optional<InetAddress> source = parseAddress(text).filter(address -> address instanceof Inet4Address != ipv6);
         if (source.isEmpty() && !text.isEmpty()) {
             throw InvalidNetworkException.invalid(
-                    "failed to parse %s value: %s (not an IPv%s address)".formatted(SOURCE + family, text, family));
+                    "failed to parse %s value: %s (not an IPv%s address)".formatted(HOST_IP_PREFIX + family, text, family));
         }
         return new BridgeNetwork.Gateway(mode, source.filter(address -> !address.isAnyLocalAddress()));
     }
 
     /// Whether [#parseGateway] reads this option.
     static boolean isGatewayOption(String key) {
-        return key.startsWith(MODE) || key.startsWith(SOURCE);
+        return key.startsWith(GATEWAY_MODE_PREFIX) || key.startsWith(HOST_IP_PREFIX);
     }
 
     private static String validateInterfaceName(String name) throws InvalidNetworkException {
-        if (name.length() > DEVICE_CHARACTERS || name.matches(".*[/\\s:].*") || name.matches("\\.\\.?")) {
+        if (name.length() > INTERFACE_NAME_LENGTH_MAX || name.matches(".*[/\\s:].*") || name.matches("\\.\\.?")) {
             throw InvalidNetworkException.invalid(
                     "failed to check bridge interface existence: %s is not a valid interface name".formatted(name));
         }
@@ -106,7 +106,7 @@ record BridgeOptions(String device, boolean isIccEnabled, boolean masquerade, St
                     "failed to parse %s value: %s (strconv.Atoi: parsing \"%s\": invalid syntax)"
                             .formatted(MTU, text, text));
         }
-        if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) > LARGEST_MTU) {
+        if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) > MTU_MAX) {
             throw InvalidNetworkException.invalid("invalid MTU number: " + text);
         }
         return Integer.parseInt(text);

@@ -20,7 +20,7 @@ final class ConfigOnlyNetworks {
         if (kind.like().isEmpty()) {
             return request;
         }
-        if (kind.driver().equals(LocalNetwork.NONE)) {
+        if (kind.driver().equals(LocalNetwork.CONFIG_ONLY_DRIVER)) {
             throw InvalidNetworkException.forbidden(
                     "a configuration network cannot depend on another configuration network");
         }
@@ -74,7 +74,7 @@ final class ConfigOnlyNetworks {
                 request.options(),
                 request.labels(),
                 request.subnets().stream()
-                        .map(told -> new LocalNetwork.Subnet("", "", "", true, told))
+                        .map(requestedSubnet -> new LocalNetwork.Subnet("", "", "", true, requestedSubnet))
                         .toList(),
                 request.addressOptions(),
                 List.of(),

@@ -15,29 +15,29 @@ import java.util.regex.Pattern;
 /// @param settings kernel settings by their paths below `/proc/sys/net`, where `IFNAME` stands for the
 ///   interface
 public record EndpointOptions(String device, Map<String, String> settings) {
-    private static final String BEGIN = "com.docker.network.endpoint.";
-    private static final Pattern DEVICE = Pattern.compile("[A-Za-z][A-Za-z0-9_.-]{0,14}");
-    private static final Pattern SETTING = Pattern.compile("net\\.([a-z0-9]+)\\.([a-z]+)\\.IFNAME\\.([a-z0-9_]+)=(.*)");
+    private static final String OPTION_PREFIX = "com.docker.network.endpoint.";
+    private static final Pattern INTERFACE_NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_.-]{0,14}");
+    private static final Pattern SYSCTL_ASSIGNMENT = Pattern.compile("net\\.([a-z0-9]+)\\.([a-z]+)\\.IFNAME\\.([a-z0-9_]+)=(.*)");
 
     /// @throws InvalidNetworkException for an unreadable option
-    public static EndpointOptions of(Map<String, String> asked) throws InvalidNetworkException {
+    public static EndpointOptions of(Map<String, String> options) throws InvalidNetworkException {
         String device = "";
         Map<String, String> settings = new TreeMap<>();
-        for (Map.Entry<String, String> option : asked.entrySet()) {
+        for (Map.Entry<String, String> option : options.entrySet()) {
             switch (option.getKey()) {
-                case BEGIN + "ifname" -> {
+                case OPTION_PREFIX + "ifname" -> {
                     device = option.getValue();
-                    if (!DEVICE.matcher(device).matches() || device.equals("lo")) {
+                    if (!INTERFACE_NAME.matcher(device).matches() || device.equals("lo")) {
                         throw InvalidNetworkException.invalid("invalid interface name: " + device);
                     }
                 }
-                case BEGIN + "sysctls" -> {
-                    for (String each : option.getValue().split(",", -1)) {
-                        Matcher parts = SETTING.matcher(each);
+                case OPTION_PREFIX + "sysctls" -> {
+                    for (String assignment : option.getValue().split(",", -1)) {
+                        Matcher parts = SYSCTL_ASSIGNMENT.matcher(assignment);
                         if (!parts.matches()) {
                             throw InvalidNetworkException.invalid(
                                     "invalid endpoint sysctl setting: %s: use the form net.ipv4.conf.IFNAME.log_martians=1"
-                                            .formatted(each));
+                                            .formatted(assignment));
                         }
                         settings.put(
                                 "%s/%s/IFNAME/%s".formatted(parts.group(1), parts.group(2), parts.group(3)),

@@ -22,15 +22,15 @@ final class GatewayNetwork {
     private static final System.Logger LOG = System.getLogger(GatewayNetwork.class.getName());
 
     /// The only accepted options, as Docker's manual gives them. The interface keeps its own name.
-    private static final Map<String, String> OPTIONS =
+    private static final Map<String, String> ACCEPTED_OPTIONS =
             Map.of(BridgeOptions.NAME, NAME, BridgeOptions.ICC, "false", BridgeOptions.MASQUERADE, "true");
 
-    private final DurableFile file;
+    private final DurableFile addressFile;
     private final Optional<Dataplane> dataplane;
 
     /// @param directory the directory for the file with the chosen address
     GatewayNetwork(Path directory, Optional<Dataplane> dataplane) {
-        this.file = new DurableFile(directory.resolve(NAME));
+        this.addressFile = new DurableFile(directory.resolve(NAME));
         this.dataplane = dataplane;
     }
 
@@ -49,7 +49,7 @@ final class GatewayNetwork {
     /// A damaged file counts as missing.
     private Optional<Cidr> loadStoredAddress() {
         try {
-            return file.load().map(bytes -> Cidr.of(new String(bytes, StandardCharsets.UTF_8)));
+            return addressFile.load().map(bytes -> Cidr.of(new String(bytes, StandardCharsets.UTF_8)));
         } catch (IOException damaged) {
             LOG.log(Level.WARNING, () -> "set aside the address of network=%s reason=%s".formatted(NAME, damaged));
             return Optional.empty();
@@ -67,15 +67,15 @@ final class GatewayNetwork {
             throw new InvalidNetworkException(
                     InvalidNetworkException.Reason.CONFLICT, "network with name %s already exists".formatted(NAME));
         }
-        boolean isUsual = request.options().entrySet().stream()
+        boolean hasStandardOptions = request.options().entrySet().stream()
                 .filter(option -> !option.equals(Map.entry(BridgeOptions.NAME, HostNetworks.GATEWAY_DEVICE)))
-                .allMatch(option -> option.getValue().equals(OPTIONS.get(option.getKey())));
+                .allMatch(option -> option.getValue().equals(ACCEPTED_OPTIONS.get(option.getKey())));
         boolean isSubnetAlone = request.subnets().size() == 1
                 && request.subnets().stream()
                         .allMatch(subnet -> subnet.ipRange().isEmpty()
                                 && subnet.auxiliary().isEmpty()
                                 && !subnet.subnet().contains(":"));
-        if (!isUsual
+        if (!hasStandardOptions
                 || !isSubnetAlone
                 || !request.labels().isEmpty()
                 || request.kind().internal()
@@ -93,7 +93,7 @@ final class GatewayNetwork {
         if (dataplane.isPresent()) {
             dataplane.get().hostNetworks().createGateway(gateway);
         }
-        file.save(gateway.toString().getBytes(StandardCharsets.UTF_8));
+        addressFile.save(gateway.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     /// @throws InvalidNetworkException if the bridge does not exist, or is in use
@@ -107,6 +107,6 @@ final class GatewayNetwork {
                     "error while removing network: network %s has active endpoints: leave the swarm first"
                             .formatted(NAME));
         }
-        file.remove();
+        addressFile.remove();
     }
 }

@@ -80,9 +80,9 @@ final class LocalLeases {
     /// Assigns addresses to an owner: those that it requests, or else the lowest free ones. An owner that already
     /// has addresses in the network keeps them.
     List<Cidr> assign(String owner, LocalNetwork network, RequestedAddresses requested) throws InvalidNetworkException {
-        List<Cidr> has = addressesOf(owner, network.id());
-        if (!has.isEmpty()) {
-            return has;
+        List<Cidr> existing = addressesOf(owner, network.id());
+        if (!existing.isEmpty()) {
+            return existing;
         }
         Set<InetAddress> used = usedAddresses(network);
         List<Cidr> assigned = new ArrayList<>();
@@ -149,16 +149,16 @@ final class LocalLeases {
                                         network.id())));
     }
 
-    private static Cidr validateRequestedAddress(List<LocalNetwork.Subnet> subnets, String asked, Set<InetAddress> used)
+    private static Cidr validateRequestedAddress(List<LocalNetwork.Subnet> subnets, String requestedIp, Set<InetAddress> used)
             throws InvalidNetworkException {
-        Cidr leased = BridgeOptions.parseAddress(asked)
+        Cidr leased = BridgeOptions.parseAddress(requestedIp)
                 .flatMap(address -> subnets.stream()
                         .map(LocalNetwork.Subnet::subnetCidr)
                         .filter(subnet -> subnet.contains(address))
                         .findFirst()
                         .map(subnet -> new Cidr(address, subnet.prefix())))
                 .orElseThrow(() -> InvalidNetworkException.invalid(
-                        "Invalid address %s: It does not belong to any of this network's subnets".formatted(asked)));
+                        "Invalid address %s: It does not belong to any of this network's subnets".formatted(requestedIp)));
         if (used.contains(leased.address()) || !isHostAddress(leased, leased.address())) {
             throw InvalidNetworkException.forbidden("Address already in use");
         }
@@ -166,20 +166,20 @@ final class LocalLeases {
     }
 
     /// The lowest unused address in a part of a subnet.
-    static Optional<InetAddress> firstFree(Cidr whole, Cidr part, Set<InetAddress> used) {
-        InetAddress last = part.last();
-        InetAddress candidate = part.network().address();
-        while (used.contains(candidate) || !isHostAddress(whole, candidate)) {
+    static Optional<InetAddress> firstFree(Cidr subnet, Cidr range, Set<InetAddress> used) {
+        InetAddress last = range.last();
+        InetAddress candidate = range.network().address();
+        while (used.contains(candidate) || !isHostAddress(subnet, candidate)) {
             if (candidate.equals(last)) {
                 return Optional.empty();
             }
-            candidate = part.nextAddress(candidate);
+            candidate = range.nextAddress(candidate);
         }
         return Optional.of(candidate);
     }
 
     /// Whether a host can have the address: it is neither the subnet's network address nor its broadcast address.
-    static boolean isHostAddress(Cidr whole, InetAddress address) {
-        return !address.equals(whole.network().address()) && (whole.isIpv6() || !address.equals(whole.last()));
+    static boolean isHostAddress(Cidr subnet, InetAddress address) {
+        return !address.equals(subnet.network().address()) && (subnet.isIpv6() || !address.equals(subnet.last()));
     }
 }

@@ -41,10 +41,10 @@ public record LocalNetwork(
     public static final String DEFAULT = "bridge";
 
     /// The driver of configuration networks (`--config-only`).
-    public static final String NONE = "null";
+    public static final String CONFIG_ONLY_DRIVER = "null";
 
-    private static final Cidr EVERYWHERE = Cidr.of("0.0.0.0/0");
-    private static final Cidr EVERYWHERE6 = Cidr.of("::/0");
+    private static final Cidr ALL_IPV4 = Cidr.of("0.0.0.0/0");
+    private static final Cidr ALL_IPV6 = Cidr.of("::/0");
 
     public LocalNetwork {
         options = new TreeMap<>(options);
@@ -84,7 +84,7 @@ public record LocalNetwork(
 
     /// Whether it only contains the configuration of others (`--config-only`).
     public boolean isConfigOnly() {
-        return kind.driver().equals(NONE);
+        return kind.driver().equals(CONFIG_ONLY_DRIVER);
     }
 
     /// The macvlan or ipvlan network for the data plane.
@@ -106,7 +106,7 @@ public record LocalNetwork(
                     isIsolated || !parent.isRoutedByHost()
                             ? List.of()
                             : hops.stream()
-                                    .map(hop -> hop instanceof Inet6Address ? EVERYWHERE6 : EVERYWHERE)
+                                    .map(hop -> hop instanceof Inet6Address ? ALL_IPV6 : ALL_IPV4)
                                     .toList());
         } catch (InvalidNetworkException refused) {
             throw new IllegalStateException(
@@ -155,9 +155,9 @@ public record LocalNetwork(
 
     /// A container's published port as this bridge provides it: on the network's address if it names none, and
     /// without a port of the host if all its families are routed.
-    public TaskNetwork.HostPort resolveHostPort(TaskNetwork.HostPort asked) {
-        String address = asked.address().isEmpty() ? bridgeOptions().bindingAddress() : asked.address();
-        var port = new TaskNetwork.HostPort(asked.protocol(), asked.publishedPort(), asked.targetPort(), address);
+    public TaskNetwork.HostPort resolveHostPort(TaskNetwork.HostPort requestedPort) {
+        String address = requestedPort.address().isEmpty() ? bridgeOptions().bindingAddress() : requestedPort.address();
+        var port = new TaskNetwork.HostPort(requestedPort.protocol(), requestedPort.publishedPort(), requestedPort.targetPort(), address);
         return isRouted(port::servesFamily)
                 ? new TaskNetwork.HostPort(port.protocol(), TaskNetwork.HostPort.ROUTED, port.targetPort(), address)
                 : port;

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /// The default network is created together with the first other one, or with its first container.
 public final class LocalNetworks {
     private static final System.Logger LOG = System.getLogger(LocalNetworks.class.getName());
-    private static final int SHORTEST_BEGINNING = 3;
+    private static final int ID_PREFIX_LENGTH_MIN = 3;
     private static final String DEFAULT_DEVICE = "panal0";
 
     private final Optional<Dataplane> dataplane;
@@ -152,7 +152,7 @@ public final class LocalNetworks {
                 .findFirst()
                 .or(() -> {
                     List<LocalNetwork> matching = all.stream()
-                            .filter(network -> text.length() >= SHORTEST_BEGINNING
+                            .filter(network -> text.length() >= ID_PREFIX_LENGTH_MIN
                                     && network.id().startsWith(text))
                             .toList();
                     return matching.size() == 1 ? Optional.of(matching.getFirst()) : Optional.empty();
@@ -298,7 +298,7 @@ public final class LocalNetworks {
         for (LocalNetwork other : networks.values()) {
             NetworkConflicts.checkName(other, request);
         }
-        if (driver.equals(LocalNetwork.NONE)) {
+        if (driver.equals(LocalNetwork.CONFIG_ONLY_DRIVER)) {
             return storeAndCreate(ConfigOnlyNetworks.create(request, id));
         }
         ParentOptions options = ParentOptions.of(driver, request.options(), id);

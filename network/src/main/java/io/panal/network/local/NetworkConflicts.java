@@ -44,10 +44,10 @@ final class NetworkConflicts {
 
     /// Refuses a subnet that a bridge of Docker has, because the host could reach only one of the two.
     ///
-    /// @param dockers addresses by interface
-    static void checkSubnets(LocalNetwork network, Map<String, Cidr> dockers) throws InvalidNetworkException {
+    /// @param dockerBridges addresses by interface
+    static void checkSubnets(LocalNetwork network, Map<String, Cidr> dockerBridges) throws InvalidNetworkException {
         for (LocalNetwork.Subnet subnet : network.subnets()) {
-            for (Map.Entry<String, Cidr> bridge : dockers.entrySet()) {
+            for (Map.Entry<String, Cidr> bridge : dockerBridges.entrySet()) {
                 if (subnet.subnetCidr().overlaps(bridge.getValue())) {
                     throw InvalidNetworkException.forbidden(
                             "subnet %s of network %s overlaps %s of Docker's bridge %s on this host: choose another %s, or remove Docker's network first"

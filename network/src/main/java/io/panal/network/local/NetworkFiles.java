@@ -15,13 +15,13 @@ import java.util.Optional;
 /// Stores the networks of this host, each in a JSON file that is named by its id.
 record NetworkFiles(Path directory) {
     private static final System.Logger LOG = System.getLogger(NetworkFiles.class.getName());
-    private static final String ENDING = ".json";
+    private static final String FILE_SUFFIX = ".json";
 
     /// All stored networks, the oldest first. A damaged file is left out and stays, with a line in the log.
     List<LocalNetwork> load() throws IOException {
         List<LocalNetwork> found = new ArrayList<>();
         for (Path file : Directories.listIfPresent(directory).stream()
-                .filter(each -> each.toString().endsWith(ENDING))
+                .filter(path -> path.toString().endsWith(FILE_SUFFIX))
                 .toList()) {
             read(file).ifPresent(found::add);
         }
@@ -50,6 +50,6 @@ record NetworkFiles(Path directory) {
     }
 
     private DurableFile file(String id) {
-        return new DurableFile(directory.resolve(id + ENDING));
+        return new DurableFile(directory.resolve(id + FILE_SUFFIX));
     }
 }

@@ -6,13 +6,13 @@ import java.util.HexFormat;
 
 /// The ids of networks and their endpoints: 64 hexadecimal digits.
 public final class NetworkIds {
-    private static final int BYTES = 32;
+    private static final int ID_BYTES = 32;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private NetworkIds() {}
 
     static String random() {
-        byte[] bytes = new byte[BYTES];
+        byte[] bytes = new byte[ID_BYTES];
         RANDOM.nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
     }

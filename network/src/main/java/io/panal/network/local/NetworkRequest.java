@@ -38,7 +38,7 @@ public record NetworkRequest(
     /// @param defaults the daemon's options for bridges
     static NetworkRequest of(CreateNetwork body, Map<String, String> defaults) throws InvalidNetworkException {
         // A network that only stores settings for others has no driver, whatever the request says.
-        String driver = body.configOnly() ? LocalNetwork.NONE : body.driver().equals("bridge") ? "" : body.driver();
+        String driver = body.configOnly() ? LocalNetwork.CONFIG_ONLY_DRIVER : body.driver().equals("bridge") ? "" : body.driver();
         String name = body.name().strip();
         String like = body.configFrom().map(CreateNetwork.Like::network).orElse("");
         boolean takesDefaults = driver.isEmpty() && like.isEmpty() && !name.equals(GatewayNetwork.NAME);
@@ -79,7 +79,7 @@ public record NetworkRequest(
     /// The IPv6 subnets of a network without IPv6. They have no effect, as in Docker.
     public List<Subnet> unusedSubnets() {
         return subnets.stream()
-                .filter(asked -> !kind.ipv6() && asked.subnet().contains(":"))
+                .filter(requestedSubnet -> !kind.ipv6() && requestedSubnet.subnet().contains(":"))
                 .toList();
     }
 

@@ -11,12 +11,12 @@ import java.util.Map;
 record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost) {
     private static final String PARENT = "parent";
     private static final String LOOPBACK = "lo";
-    private static final int LAST_VLAN = 4094;
-    private static final int PASSTHRU = 8;
+    private static final int VLAN_ID_MAX = 4094;
+    private static final int MACVLAN_MODE_PASSTHRU = 8;
 
     /// Numbers of `linux/if_link.h`; the empty name stands for Docker's default.
     private static final Map<String, Integer> MACVLAN_MODES =
-            Map.of("", 4, "bridge", 4, "private", 1, "vepa", 2, "passthru", PASSTHRU);
+            Map.of("", 4, "bridge", 4, "private", 1, "vepa", 2, "passthru", MACVLAN_MODE_PASSTHRU);
     private static final Map<String, Integer> IPVLAN_MODES = Map.of("", 0, "l2", 0, "l3", 1, "l3s", 2);
     private static final Map<String, Integer> IPVLAN_FLAGS = Map.of("", 0, "bridge", 0, "private", 1, "vepa", 2);
 
@@ -35,17 +35,17 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
 
     /// Whether no other network can use the parent.
     boolean isExclusive() {
-        return childType.kind().equals(ChildType.MACVLAN) && childType.mode() == PASSTHRU;
+        return childType.kind().equals(ChildType.MACVLAN) && childType.mode() == MACVLAN_MODE_PASSTHRU;
     }
 
     private static int parseEnumOption(
-            Map<String, Integer> known, Map<String, String> options, String driver, String what, String defaultName)
+            Map<String, Integer> constants, Map<String, String> options, String driver, String optionSuffix, String defaultName)
             throws InvalidNetworkException {
-        String requested = options.getOrDefault(driver + "_" + what, "");
-        Integer number = known.get(requested);
+        String requested = options.getOrDefault(driver + "_" + optionSuffix, "");
+        Integer number = constants.get(requested);
         if (number == null) {
             throw InvalidNetworkException.invalid("requested %s %s '%s' is not valid, %s is the %s driver default"
-                    .formatted(driver, what, requested, defaultName, driver));
+                    .formatted(driver, optionSuffix, requested, defaultName, driver));
         }
         return number;
     }
@@ -65,7 +65,7 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
     }
 
     private static boolean isValidVlanId(int number) {
-        return number >= 1 && number <= LAST_VLAN;
+        return number >= 1 && number <= VLAN_ID_MAX;
     }
 
     /// Checks that a missing parent interface can be created: only VLAN interfaces can.

@@ -22,8 +22,8 @@ public record RequestedAddresses(String ipv4, String ipv6, List<String> linkLoca
         }
     }
 
-    private static void check(LocalNetwork network, String asked, boolean ofIpv6) throws InvalidNetworkException {
-        if (asked.isEmpty()) {
+    private static void check(LocalNetwork network, String requestedIp, boolean ofIpv6) throws InvalidNetworkException {
+        if (requestedIp.isEmpty()) {
             return;
         }
         if (network.isDefault()) {
@@ -34,12 +34,12 @@ public record RequestedAddresses(String ipv4, String ipv6, List<String> linkLoca
             throw InvalidNetworkException.invalid(
                     "user specified IP address is supported only when connecting to networks with user configured subnets");
         }
-        boolean isOutside = BridgeOptions.parseAddress(asked)
+        boolean isOutside = BridgeOptions.parseAddress(requestedIp)
                 .filter(address -> network.subnets().stream()
                         .noneMatch(subnet -> subnet.subnetCidr().contains(address)))
                 .isPresent();
         if (isOutside) {
-            throw InvalidNetworkException.invalid("no configured subnet or ip-range contain the IP address " + asked);
+            throw InvalidNetworkException.invalid("no configured subnet or ip-range contain the IP address " + requestedIp);
         }
     }
 }

@@ -6,10 +6,10 @@ import java.math.BigInteger;
 ///
 /// @param free number of addresses that containers can still get
 public record SubnetUsage(String subnet, long taken, BigInteger free) {
-    /// @param bits   host bits of the part that containers get addresses from
-    /// @param within number of used addresses in that part
-    public static SubnetUsage of(String subnet, long taken, int bits, long within) {
-        BigInteger size = BigInteger.ONE.shiftLeft(bits);
-        return new SubnetUsage(subnet, taken, size.subtract(BigInteger.valueOf(within)));
+    /// @param rangeHostBits   host bits of the part that containers get addresses from
+    /// @param usedInRange number of used addresses in that part
+    public static SubnetUsage of(String subnet, long taken, int rangeHostBits, long usedInRange) {
+        BigInteger size = BigInteger.ONE.shiftLeft(rangeHostBits);
+        return new SubnetUsage(subnet, taken, size.subtract(BigInteger.valueOf(usedInRange)));
     }
 }

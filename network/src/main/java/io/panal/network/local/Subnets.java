@@ -25,11 +25,11 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
     List<LocalNetwork.Subnet> allocate(NetworkRequest request, String id) throws InvalidNetworkException {
         List<NetworkRequest.Subnet> ipv4 = new ArrayList<>();
         List<NetworkRequest.Subnet> ipv6 = new ArrayList<>();
-        for (NetworkRequest.Subnet asked : request.subnets()) {
-            Cidr whole = parseCidr(asked.subnet())
+        for (NetworkRequest.Subnet requestedSubnet : request.subnets()) {
+            Cidr whole = parseCidr(requestedSubnet.subnet())
                     .orElseThrow(() -> InvalidNetworkException.invalid(
-                            "Invalid subnet %s : invalid CIDR address: %s".formatted(asked.subnet(), asked.subnet())));
-            (whole.isIpv6() ? ipv6 : ipv4).add(asked);
+                            "Invalid subnet %s : invalid CIDR address: %s".formatted(requestedSubnet.subnet(), requestedSubnet.subnet())));
+            (whole.isIpv6() ? ipv6 : ipv4).add(requestedSubnet);
         }
         if (request.kind().driver().isEmpty() && (ipv4.size() > 1 || ipv6.size() > 1)) {
             throw InvalidNetworkException.forbidden("bridge driver doesn't support multiple subnets");
@@ -52,10 +52,10 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
         return chosen;
     }
 
-    private void addRequested(List<LocalNetwork.Subnet> chosen, List<NetworkRequest.Subnet> asked)
+    private void addRequested(List<LocalNetwork.Subnet> chosen, List<NetworkRequest.Subnet> requestedSubnets)
             throws InvalidNetworkException {
-        for (NetworkRequest.Subnet each : asked) {
-            LocalNetwork.Subnet subnet = validateSubnet(each);
+        for (NetworkRequest.Subnet requestedSubnet : requestedSubnets) {
+            LocalNetwork.Subnet subnet = validateSubnet(requestedSubnet);
             if (chosen.stream().anyMatch(other -> other.subnetCidr().overlaps(subnet.subnetCidr()))) {
                 throw InvalidNetworkException.forbidden("Pool overlaps with other one on this address space");
             }
@@ -91,68 +91,68 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
 
     private static LocalNetwork.Subnet automatic(Cidr subnet) {
         String gateway = Cidr.formatAddress(subnet.nextAddress(subnet.address()));
-        var told = new NetworkRequest.Subnet(subnet.toString(), "", gateway, Map.of());
-        return new LocalNetwork.Subnet(subnet.toString(), subnet.toString(), gateway, false, told);
+        var ipamConfig = new NetworkRequest.Subnet(subnet.toString(), "", gateway, Map.of());
+        return new LocalNetwork.Subnet(subnet.toString(), subnet.toString(), gateway, false, ipamConfig);
     }
 
-    private LocalNetwork.Subnet validateSubnet(NetworkRequest.Subnet asked) throws InvalidNetworkException {
-        Cidr whole = parseCidr(asked.subnet()).map(Cidr::network).orElseThrow();
-        if (whole.address().isLoopbackAddress() || whole.address().isMulticastAddress()) {
+    private LocalNetwork.Subnet validateSubnet(NetworkRequest.Subnet requestedSubnet) throws InvalidNetworkException {
+        Cidr subnet = parseCidr(requestedSubnet.subnet()).map(Cidr::network).orElseThrow();
+        if (subnet.address().isLoopbackAddress() || subnet.address().isMulticastAddress()) {
             throw InvalidNetworkException.invalid(
-                    "invalid subnet %s: hosts cannot have addresses in it".formatted(whole));
+                    "invalid subnet %s: hosts cannot have addresses in it".formatted(subnet));
         }
-        if (networks.stream().anyMatch(whole::overlaps)) {
+        if (networks.stream().anyMatch(subnet::overlaps)) {
             throw InvalidNetworkException.forbidden("Pool overlaps with other one on this address space");
         }
-        Cidr part = asked.ipRange().isEmpty() ? whole : parseIpRange(asked.ipRange(), whole);
-        Set<InetAddress> auxiliary = parseAuxiliaryAddresses(asked, whole);
-        String gateway = asked.gateway().isEmpty()
-                ? Cidr.formatAddress(LocalLeases.firstFree(whole, part, auxiliary)
+        Cidr range = requestedSubnet.ipRange().isEmpty() ? subnet : parseIpRange(requestedSubnet.ipRange(), subnet);
+        Set<InetAddress> auxiliary = parseAuxiliaryAddresses(requestedSubnet, subnet);
+        String gateway = requestedSubnet.gateway().isEmpty()
+                ? Cidr.formatAddress(LocalLeases.firstFree(subnet, range, auxiliary)
                         .orElseThrow(() -> new InvalidNetworkException(
                                 InvalidNetworkException.Reason.FAILED,
                                 "failed to allocate gateway (): No available addresses on this pool")))
-                : validateGateway(asked.gateway(), whole, auxiliary);
-        return new LocalNetwork.Subnet(whole.toString(), part.toString(), gateway, true, asked);
+                : validateGateway(requestedSubnet.gateway(), subnet, auxiliary);
+        return new LocalNetwork.Subnet(subnet.toString(), range.toString(), gateway, true, requestedSubnet);
     }
 
-    private static Cidr parseIpRange(String text, Cidr whole) throws InvalidNetworkException {
+    private static Cidr parseIpRange(String text, Cidr subnet) throws InvalidNetworkException {
         Cidr range = parseCidr(text)
                 .map(Cidr::network)
                 .orElseThrow(() -> InvalidNetworkException.invalid(
                         "invalid ip-range %s: invalid CIDR block notation".formatted(text)));
-        if (range.prefix() < whole.prefix() && range.overlaps(whole)) {
+        if (range.prefix() < subnet.prefix() && range.overlaps(subnet)) {
             throw InvalidNetworkException.invalid(
-                    "invalid ip-range %s: CIDR block is bigger than its parent subnet %s".formatted(text, whole));
+                    "invalid ip-range %s: CIDR block is bigger than its parent subnet %s".formatted(text, subnet));
         }
-        if (!whole.contains(range.address())) {
+        if (!subnet.contains(range.address())) {
             throw InvalidNetworkException.invalid(
-                    "invalid ip-range %s: parent subnet %s doesn't contain ip-range".formatted(text, whole));
+                    "invalid ip-range %s: parent subnet %s doesn't contain ip-range".formatted(text, subnet));
         }
         return range;
     }
 
-    private static Set<InetAddress> parseAuxiliaryAddresses(NetworkRequest.Subnet asked, Cidr whole) throws InvalidNetworkException {
+    private static Set<InetAddress> parseAuxiliaryAddresses(NetworkRequest.Subnet requestedSubnet, Cidr subnet) throws InvalidNetworkException {
         Set<InetAddress> addresses = new HashSet<>();
-        for (var entry : asked.auxiliary().entrySet()) {
+        for (var entry : requestedSubnet.auxiliary().entrySet()) {
             Optional<InetAddress> address = BridgeOptions.parseAddress(entry.getValue());
-            if (address.filter(whole::contains).isEmpty()) {
+            if (address.filter(subnet::contains).isEmpty()) {
                 throw InvalidNetworkException.forbidden("auxiliary address: (%s:%s) must belong to the master pool: %s"
-                        .formatted(entry.getKey(), entry.getValue(), whole));
+                        .formatted(entry.getKey(), entry.getValue(), subnet));
             }
             address.ifPresent(addresses::add);
         }
         return addresses;
     }
 
-    private static String validateGateway(String text, Cidr whole, Set<InetAddress> auxiliary) throws InvalidNetworkException {
+    private static String validateGateway(String text, Cidr subnet, Set<InetAddress> auxiliary) throws InvalidNetworkException {
         InetAddress gateway = BridgeOptions.parseAddress(text)
                 .orElseThrow(() -> InvalidNetworkException.invalid(
                         "invalid gateway address %s in Ipam configuration".formatted(text)));
-        if (!whole.contains(gateway)) {
+        if (!subnet.contains(gateway)) {
             throw InvalidNetworkException.invalid(
                     "failed to allocate gateway (%s): Requested address is out of range".formatted(text));
         }
-        if (auxiliary.contains(gateway) || !LocalLeases.isHostAddress(whole, gateway)) {
+        if (auxiliary.contains(gateway) || !LocalLeases.isHostAddress(subnet, gateway)) {
             throw InvalidNetworkException.invalid(
                     "failed to allocate gateway (%s): Address already in use".formatted(text));
         }

@@ -42,8 +42,8 @@ public final class SwarmAttachments {
     private final Optional<Dataplane> dataplane;
     private final LocalNetworks local;
     /// Whether a comparison waits for the thread; it will see the newest orders, so one is enough.
-    private final AtomicBoolean isDue = new AtomicBoolean();
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(
+    private final AtomicBoolean isReconcilePending = new AtomicBoolean();
+    private final ExecutorService reconcileExecutor = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("swarm-attachments").daemon().factory());
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -54,9 +54,9 @@ public final class SwarmAttachments {
     private boolean hasOrders;
     private boolean hasSession;
     /// Leases that were returned to the leader, but are still in its orders.
-    private final Set<Id<Guest>> returned = new HashSet<>();
+    private final Set<Id<Guest>> releasedLeases = new HashSet<>();
     /// Requests without an answer; each new session repeats them.
-    private final Map<Id<Guest>, Upward.Hosts> requests = new LinkedHashMap<>();
+    private final Map<Id<Guest>, Upward.Hosts> pendingRequests = new LinkedHashMap<>();
     private final Map<Id<Guest>, Downward.Hosted> responses = new HashMap<>();
     /// Containers that are being attached, once for each concurrent call.
     private final List<String> attaching = new ArrayList<>();
@@ -125,7 +125,7 @@ public final class SwarmAttachments {
     public void onSessionOpened() {
         updateAndSignal(() -> {
             hasSession = true;
-            leader.ifPresent(each -> requests.values().forEach(each::send));
+            leader.ifPresent(channel -> pendingRequests.values().forEach(channel::send));
         });
     }
 
@@ -136,7 +136,7 @@ public final class SwarmAttachments {
     /// The leader has answered a request.
     public void onResponse(Downward.Hosted response) {
         updateAndSignal(() -> {
-            if (requests.remove(response.guest()) != null) {
+            if (pendingRequests.remove(response.guest()) != null) {
                 responses.put(response.guest(), response);
             }
         });
@@ -147,11 +147,11 @@ public final class SwarmAttachments {
         updateAndSignal(() -> {
             orders = next;
             hasOrders = true;
-            returned.retainAll(next.guests().stream().map(Guest::id).toList());
+            releasedLeases.retainAll(next.guests().stream().map(Guest::id).toList());
         });
-        if (!isDue.getAndSet(true)) {
-            thread.execute(() -> {
-                isDue.set(false);
+        if (!isReconcilePending.getAndSet(true)) {
+            reconcileExecutor.execute(() -> {
+                isReconcilePending.set(false);
                 reconcileLeases();
             });
         }
@@ -237,10 +237,10 @@ public final class SwarmAttachments {
         }
         Id<Guest> id = leader.get().newId();
         Upward.Hosts request = new Upward.Hosts(id, owner, network, names, requested.ipv4(), !hasIpv6);
-        requests.put(id, request);
+        pendingRequests.put(id, request);
         leader.get().send(request);
         try {
-            var _ = await(() -> !requests.containsKey(id), deadline);
+            var _ = await(() -> !pendingRequests.containsKey(id), deadline);
             Downward.Hosted response = responses.remove(id);
             if (response == null) {
                 throw timeoutError(network);
@@ -249,7 +249,7 @@ public final class SwarmAttachments {
             var _ = await(() -> find(id).isPresent(), deadline);
             return find(id).orElseThrow(() -> timeoutError(network));
         } finally {
-            requests.remove(id);
+            pendingRequests.remove(id);
         }
     }
 
@@ -297,7 +297,7 @@ public final class SwarmAttachments {
 
     private Optional<Lease> find(String owner, String network, List<String> names) {
         return orders.guests().stream()
-                .filter(guest -> !returned.contains(guest.id())
+                .filter(guest -> !releasedLeases.contains(guest.id())
                         && guest.container().equals(owner)
                         && guest.attachment().aliases().equals(names))
                 .flatMap(guest -> toLease(guest).stream())
@@ -347,10 +347,10 @@ public final class SwarmAttachments {
 
     private void releaseLeases(List<Id<Guest>> ids) {
         if (hasSession) {
-            returned.addAll(ids);
+            releasedLeases.addAll(ids);
         }
         if (!ids.isEmpty()) {
-            leader.ifPresent(each -> each.send(new Upward.Drops(ids)));
+            leader.ifPresent(channel -> channel.send(new Upward.Drops(ids)));
         }
     }
 
@@ -367,7 +367,7 @@ public final class SwarmAttachments {
         }
         Map<AttachmentKey, TaskNetwork.Attachment> attachments = standaloneOverlayAttachments(dataplane.get());
         updateAndSignal(() -> releaseLeases(settled.stream()
-                .filter(guest -> returned.contains(guest.id())
+                .filter(guest -> releasedLeases.contains(guest.id())
                         || !attachments.containsKey(
                                 new AttachmentKey(guest.container(), guest.network().value())))
                 .map(Guest::id)

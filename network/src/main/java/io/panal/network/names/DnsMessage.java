@@ -15,21 +15,21 @@ public final class DnsMessage {
     static final int TYPE_AAAA = 28;
 
     private static final int HEADER_BYTES = 12;
-    private static final int TYPE_OPTIONS = 41;
-    private static final int CLASSIC_BYTES = 512;
-    private static final int RESPONSE = 0x8000;
-    private static final int OPERATION = 0x7800;
-    private static final int AUTHORITATIVE = 0x0400;
-    private static final int TRUNCATED = 0x0200;
-    private static final int RECURSION_DESIRED = 0x0100;
-    private static final int RECURSION_OFFERED = 0x0080;
-    private static final int SERVER_FAILURE = 2;
-    private static final int NO_SUCH_NAME = 3;
-    private static final int NOT_IMPLEMENTED = 4;
-    private static final int REFUSED = 5;
-    private static final int CODE = 15;
-    private static final int NAME_OF_QUESTION = 0xc00c;
-    private static final int LABEL_BYTES = 63;
+    private static final int TYPE_OPT = 41;
+    private static final int UDP_BYTES_WITHOUT_EDNS = 512;
+    private static final int FLAG_RESPONSE = 0x8000;
+    private static final int OPCODE_MASK = 0x7800;
+    private static final int FLAG_AUTHORITATIVE = 0x0400;
+    private static final int FLAG_TRUNCATED = 0x0200;
+    private static final int FLAG_RECURSION_DESIRED = 0x0100;
+    private static final int FLAG_RECURSION_AVAILABLE = 0x0080;
+    private static final int RCODE_SERVFAIL = 2;
+    private static final int RCODE_NXDOMAIN = 3;
+    private static final int RCODE_NOTIMP = 4;
+    private static final int RCODE_REFUSED = 5;
+    private static final int RCODE_MASK = 15;
+    private static final int QUESTION_NAME_POINTER = 0xc00c;
+    private static final int LABEL_BYTES_MAX = 63;
 
     private final byte[] bytes;
     private final String name;
@@ -52,14 +52,14 @@ public final class DnsMessage {
         byte[] bytes = new byte[message.remaining()];
         message.duplicate().get(bytes);
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        if (bytes.length < HEADER_BYTES + 5 || (in.getShort(2) & RESPONSE) != 0 || in.getShort(4) != 1) {
+        if (bytes.length < HEADER_BYTES + 5 || (in.getShort(2) & FLAG_RESPONSE) != 0 || in.getShort(4) != 1) {
             return Optional.empty();
         }
         StringBuilder name = new StringBuilder();
         int at = HEADER_BYTES;
         while (at < bytes.length && bytes[at] != 0) {
             int length = Byte.toUnsignedInt(bytes[at]);
-            if (length > LABEL_BYTES || at + 1 + length + 5 > bytes.length) {
+            if (length > LABEL_BYTES_MAX || at + 1 + length + 5 > bytes.length) {
                 return Optional.empty();
             }
             name.append(name.isEmpty() ? "" : ".")
@@ -78,8 +78,8 @@ public final class DnsMessage {
         boolean hasOptions = in.getShort(10) == 1
                 && in.limit() >= end + 5
                 && in.get(end) == 0
-                && in.getShort(end + 1) == TYPE_OPTIONS;
-        return hasOptions ? Math.max(CLASSIC_BYTES, Short.toUnsignedInt(in.getShort(end + 3))) : CLASSIC_BYTES;
+                && in.getShort(end + 1) == TYPE_OPT;
+        return hasOptions ? Math.max(UDP_BYTES_WITHOUT_EDNS, Short.toUnsignedInt(in.getShort(end + 3))) : UDP_BYTES_WITHOUT_EDNS;
     }
 
     /// The name in lower case, without a final dot.
@@ -97,7 +97,7 @@ public final class DnsMessage {
 
     /// Whether it is a standard query, not a notification, update or other operation.
     boolean isStandardQuery() {
-        return (ByteBuffer.wrap(bytes).getShort(2) & OPERATION) == 0;
+        return (ByteBuffer.wrap(bytes).getShort(2) & OPCODE_MASK) == 0;
     }
 
     /// The message as it arrived, for forwarding.
@@ -118,13 +118,13 @@ public final class DnsMessage {
 
     /// Whether the server says that the name does not exist, or has no answer.
     static boolean isError(ByteBuffer response) {
-        return (response.getShort(response.position() + 2) & CODE) != 0;
+        return (response.getShort(response.position() + 2) & RCODE_MASK) != 0;
     }
 
     /// Whether the server has failed or refused, so that another one may answer.
     static boolean isRefusal(ByteBuffer response) {
-        int code = response.getShort(response.position() + 2) & CODE;
-        return code == SERVER_FAILURE || code == REFUSED;
+        int code = response.getShort(response.position() + 2) & RCODE_MASK;
+        return code == RCODE_SERVFAIL || code == RCODE_REFUSED;
     }
 
     /// A response with the addresses of the requested family, possibly none.
@@ -135,9 +135,9 @@ public final class DnsMessage {
         List<InetAddress> fitting = addresses.stream().filter(this::matchesAddressType).toList();
         int room = datagram ? Math.max(0, limitBytes - questionEnd) / (12 + length) : 0xffff / (12 + length);
         boolean cut = fitting.size() > room;
-        List<InetAddress> given = cut ? fitting.subList(0, room) : fitting;
-        ByteBuffer out = beginResponse(AUTHORITATIVE | (cut ? TRUNCATED : 0), given.size(), given.size() * (12 + length));
-        for (InetAddress address : given) {
+        List<InetAddress> includedAddresses = cut ? fitting.subList(0, room) : fitting;
+        ByteBuffer out = beginResponse(FLAG_AUTHORITATIVE | (cut ? FLAG_TRUNCATED : 0), includedAddresses.size(), includedAddresses.size() * (12 + length));
+        for (InetAddress address : includedAddresses) {
             putRecord(out, type, address.getAddress());
         }
         return out.flip();
@@ -151,7 +151,7 @@ public final class DnsMessage {
             encoded.put((byte) text.length).put(text);
         }
         encoded.put((byte) 0);
-        ByteBuffer out = beginResponse(AUTHORITATIVE, 1, 12 + encoded.position());
+        ByteBuffer out = beginResponse(FLAG_AUTHORITATIVE, 1, 12 + encoded.position());
         byte[] data = new byte[encoded.flip().remaining()];
         encoded.get(data);
         putRecord(out, TYPE_PTR, data);
@@ -159,28 +159,28 @@ public final class DnsMessage {
     }
 
     ByteBuffer noSuchName() {
-        return beginResponse(NO_SUCH_NAME, 0, 0).flip();
+        return beginResponse(RCODE_NXDOMAIN, 0, 0).flip();
     }
 
     ByteBuffer failure() {
-        return beginResponse(SERVER_FAILURE, 0, 0).flip();
+        return beginResponse(RCODE_SERVFAIL, 0, 0).flip();
     }
 
     ByteBuffer notImplemented() {
-        return beginResponse(NOT_IMPLEMENTED, 0, 0).flip();
+        return beginResponse(RCODE_NOTIMP, 0, 0).flip();
     }
 
-    private ByteBuffer beginResponse(int flags, int answers, int answerBytes) {
-        ByteBuffer out = ByteBuffer.allocate(questionEnd + answerBytes);
+    private ByteBuffer beginResponse(int flags, int recordCount, int recordBytes) {
+        ByteBuffer out = ByteBuffer.allocate(questionEnd + recordBytes);
         out.put(bytes, 0, questionEnd);
-        int asked = ByteBuffer.wrap(bytes).getShort(2) & (OPERATION | RECURSION_DESIRED);
-        out.putShort(2, (short) (RESPONSE | RECURSION_OFFERED | asked | flags));
-        return out.putShort(6, (short) answers).putInt(8, 0);
+        int queryFlags = ByteBuffer.wrap(bytes).getShort(2) & (OPCODE_MASK | FLAG_RECURSION_DESIRED);
+        out.putShort(2, (short) (FLAG_RESPONSE | FLAG_RECURSION_AVAILABLE | queryFlags | flags));
+        return out.putShort(6, (short) recordCount).putInt(8, 0);
     }
 
     /// The time to live is 0, because the addresses may change at any time.
     private static void putRecord(ByteBuffer out, int type, byte[] data) {
-        out.putShort((short) NAME_OF_QUESTION).putShort((short) type).putShort((short) 1);
+        out.putShort((short) QUESTION_NAME_POINTER).putShort((short) type).putShort((short) 1);
         out.putInt(0).putShort((short) data.length).put(data);
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 /// @param added elements of the new list, likewise
 public record ListChange<T>(List<T> removed, List<T> added) {
     /// How many added elements in a row are recognized as such.
-    private static final int NEAR = 16;
+    private static final int LOOKAHEAD = 16;
 
     @SuppressWarnings("ReferenceEquality") // unchanged elements are the same objects
     public static <T> ListChange<T> between(List<T> before, List<T> after) {
@@ -39,7 +39,7 @@ public record ListChange<T>(List<T> removed, List<T> added) {
     /// The index of an element a little after `from`; `from` if it is not there.
     @SuppressWarnings("ReferenceEquality") // unchanged elements are the same objects
     private static <T> int indexWithinLookahead(T element, List<T> next, int from) {
-        int end = Math.min(next.size(), from + NEAR);
+        int end = Math.min(next.size(), from + LOOKAHEAD);
         for (int at = from + 1; at < end; at++) {
             if (next.get(at) == element) {
                 return at;

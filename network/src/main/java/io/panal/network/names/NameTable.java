@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// The names in the cluster's networks and in this host's own ones. It does not change; [#next] creates the next
 /// version.
 public final class NameTable {
-    private static final String REVERSE4 = ".in-addr.arpa";
-    private static final String REVERSE6 = ".ip6.arpa";
+    private static final String IPV4_REVERSE_SUFFIX = ".in-addr.arpa";
+    private static final String IPV6_REVERSE_SUFFIX = ".ip6.arpa";
 
     /// Neither the full name of a stack's service nor a name outside the swarm looks like this.
     private static final Pattern SHORT_NAME = Pattern.compile("((all-)?tasks\\.)?[^._]+");
@@ -59,9 +59,9 @@ public final class NameTable {
                     .add(address);
         }
 
-        Set<InetAddress> find(String name, Predicate<NameScope> isSeen) {
+        Set<InetAddress> find(String name, Predicate<NameScope> isVisible) {
             Set<InetAddress> found =
-                    services.addresses(name, isSeen).collect(Collectors.toCollection(LinkedHashSet::new));
+                    services.addresses(name, isVisible).collect(Collectors.toCollection(LinkedHashSet::new));
             found.addAll(addresses.getOrDefault(name, Set.of()));
             return found;
         }
@@ -81,23 +81,23 @@ public final class NameTable {
     /// A zone that is created when somebody asks for a name, because networks change more often than names are
     /// asked for.
     private static final class LazyZone {
-        private final ServiceNames before;
+        private final ServiceNames previousNames;
         private final Function<ServiceNames, Zone> factory;
         private @Nullable Zone zone;
-        /// @param before names of the zone's previous version
-        LazyZone(ServiceNames before, Function<ServiceNames, Zone> factory) {
-            this.before = before;
+        /// @param previousNames names of the zone's previous version
+        LazyZone(ServiceNames previousNames, Function<ServiceNames, Zone> factory) {
+            this.previousNames = previousNames;
             this.factory = factory;
         }
 
         synchronized Zone zone() {
-            Zone known = zone == null ? factory.apply(before) : zone;
+            Zone known = zone == null ? factory.apply(previousNames) : zone;
             zone = known;
             return known;
         }
 
         synchronized ServiceNames services() {
-            return zone == null ? before : zone.services();
+            return zone == null ? previousNames : zone.services();
         }
     }
 
@@ -292,19 +292,19 @@ public final class NameTable {
     }
 
     private static Optional<InetAddress> parseReverseName(String reverse) {
-        if (reverse.endsWith(REVERSE4)) {
-            List<String> digits = reverseLabels(reverse, REVERSE4);
+        if (reverse.endsWith(IPV4_REVERSE_SUFFIX)) {
+            List<String> digits = reverseLabels(reverse, IPV4_REVERSE_SUFFIX);
             return digits.size() == 4 ? parseAddress(String.join(".", digits)) : Optional.empty();
         }
-        if (reverse.endsWith(REVERSE6)) {
-            String digits = String.join("", reverseLabels(reverse, REVERSE6));
+        if (reverse.endsWith(IPV6_REVERSE_SUFFIX)) {
+            String digits = String.join("", reverseLabels(reverse, IPV6_REVERSE_SUFFIX));
             return digits.length() == 32 ? parseAddress(String.join(":", digits.split("(?<=\\G.{4})"))) : Optional.empty();
         }
         return Optional.empty();
     }
 
-    private static List<String> reverseLabels(String reverse, String below) {
-        return List.of(reverse.substring(0, reverse.length() - below.length()).split("\\.", -1))
+    private static List<String> reverseLabels(String reverse, String suffix) {
+        return List.of(reverse.substring(0, reverse.length() - suffix.length()).split("\\.", -1))
                 .reversed();
     }
 

@@ -37,28 +37,28 @@ public final class Resolver implements Closeable {
     static final System.Logger LOG = System.getLogger(Resolver.class.getName());
     public static final InetAddress ADDRESS = InetAddress.ofLiteral("127.0.0.11");
 
-    private static final int LARGEST_BYTES = 65_535;
+    private static final int MESSAGE_BYTES_MAX = 65_535;
     /// The most that a connection or a forwarded query holds, beside the query itself.
-    private static final int CLIENT_BYTES = LARGEST_BYTES + (8 << 10);
+    private static final int TCP_CLIENT_BYTES = MESSAGE_BYTES_MAX + (8 << 10);
 
-    private static final int DATAGRAM_CLIENT_BYTES = UpstreamServers.DATAGRAM_BYTES + (8 << 10);
+    private static final int DATAGRAM_CLIENT_BYTES = UpstreamServers.UDP_RESPONSE_BYTES_MAX + (8 << 10);
     /// Limits for one task, so that it cannot use up the process's threads and open files, which all tasks
     /// share.
-    private static final int MOST_FORWARDED_PER_TASK = 1024;
-    private static final int STREAMS_PER_TASK = 64;
-    private static final int DATAGRAMS_IN_TURN = 64;
+    private static final int FORWARDED_QUERIES_PER_TASK_MAX = 1024;
+    private static final int TCP_CONNECTIONS_PER_TASK_MAX = 64;
+    private static final int DATAGRAMS_PER_SELECT_MAX = 64;
     private static final int STREAM_TIMEOUT_MILLIS = 10_000;
     /// How long a query waits for a new daemon's orders. Clients wait five seconds, and then ask again.
     private static final Duration NAMES_TIMEOUT = Duration.ofMillis(4500);
     /// How long a new daemon without orders doubts other servers that do not know a name. The limit keeps their
     /// answers usable while no manager is reachable.
-    private static final Duration DOUBT_PERIOD = Duration.ofMinutes(1);
+    private static final Duration STARTUP_GRACE_PERIOD = Duration.ofMinutes(1);
 
     private final Selector selector;
     private final UpstreamServers upstream;
     private final UpstreamWatch watch;
-    private final Map<String, Sockets> served = new ConcurrentHashMap<>();
-    private final ConcurrentLinkedQueue<Client> added = new ConcurrentLinkedQueue<>();
+    private final Map<String, Sockets> socketsByTaskId = new ConcurrentHashMap<>();
+    private final ConcurrentLinkedQueue<Client> pendingRegistrations = new ConcurrentLinkedQueue<>();
     /// For the connections and forwarded queries of all tasks.
     private final Budget memory = Budget.ofMemory("DNS clients", 4, 1);
     private final ReentrantLock lock = new ReentrantLock();
@@ -119,9 +119,9 @@ public final class Resolver implements Closeable {
         /// The task's own addresses, if the name leads to them now.
         private Optional<List<InetAddress>> resolveToSelf(String name, NameTable table) {
             return ownNames.entrySet().stream()
-                    .filter(each -> each.getKey().name().equalsIgnoreCase(name))
-                    .filter(each -> each.getKey().isAlways()
-                            || table.lacksReadyTask(name, each.getKey().networkId(), stack))
+                    .filter(entry -> entry.getKey().name().equalsIgnoreCase(name))
+                    .filter(entry -> entry.getKey().isAlways()
+                            || table.lacksReadyTask(name, entry.getKey().networkId(), stack))
                     .map(Map.Entry::getValue)
                     .findFirst();
         }
@@ -144,7 +144,7 @@ public final class Resolver implements Closeable {
             DatagramChannel udp = DatagramChannel.open(StandardProtocolFamily.INET);
             ServerSocketChannel tcp = ServerSocketChannel.open(StandardProtocolFamily.INET);
             Sockets sockets =
-                    new Sockets(udp, tcp, new Semaphore(STREAMS_PER_TASK), new Semaphore(MOST_FORWARDED_PER_TASK));
+                    new Sockets(udp, tcp, new Semaphore(TCP_CONNECTIONS_PER_TASK_MAX), new Semaphore(FORWARDED_QUERIES_PER_TASK_MAX));
             try {
                 udp.bind(any).configureBlocking(false);
                 tcp.bind(any).configureBlocking(false);
@@ -199,14 +199,14 @@ public final class Resolver implements Closeable {
 
     /// Serves a task. Call it again when the task's networks have changed.
     public void serve(String taskId, Client client) {
-        served.put(taskId, client.sockets());
-        added.add(client);
+        socketsByTaskId.put(taskId, client.sockets());
+        pendingRegistrations.add(client);
         selector.wakeup();
     }
 
     /// Stops serving a task, and closes its sockets. Safe to repeat.
     public void stop(String taskId) throws IOException {
-        Sockets sockets = served.remove(taskId);
+        Sockets sockets = socketsByTaskId.remove(taskId);
         if (sockets != null) {
             sockets.close();
             // The kernel releases the port and the namespace only after the
@@ -217,18 +217,18 @@ public final class Resolver implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (String taskId : List.copyOf(served.keySet())) {
+        for (String taskId : List.copyOf(socketsByTaskId.keySet())) {
             stop(taskId);
         }
         selector.close();
     }
 
     private void run() {
-        ByteBuffer buffer = ByteBuffer.allocateDirect(LARGEST_BYTES);
+        ByteBuffer buffer = ByteBuffer.allocateDirect(MESSAGE_BYTES_MAX);
         while (selector.isOpen()) {
             try {
                 selector.select();
-                for (Client client = added.poll(); client != null; client = added.poll()) {
+                for (Client client = pendingRegistrations.poll(); client != null; client = pendingRegistrations.poll()) {
                     register(client);
                 }
                 for (SelectionKey key : selector.selectedKeys()) {
@@ -261,7 +261,7 @@ public final class Resolver implements Closeable {
                 SocketAddress from = udp.receive(buffer.clear());
                 for (int i = 1; from != null; i++) {
                     respondToDatagram(client, buffer.flip(), from);
-                    from = i < DATAGRAMS_IN_TURN ? udp.receive(buffer.clear()) : null;
+                    from = i < DATAGRAMS_PER_SELECT_MAX ? udp.receive(buffer.clear()) : null;
                 }
             } else {
                 SocketChannel stream = client.sockets().tcp().accept();
@@ -302,7 +302,7 @@ public final class Resolver implements Closeable {
 
     private void respondToStream(Client client, SocketChannel stream) {
         try (stream;
-                Budget.Share share = memory.take(client.sockets(), CLIENT_BYTES, () -> Acceptor.closeQuietly(stream))) {
+                Budget.Share share = memory.take(client.sockets(), TCP_CLIENT_BYTES, () -> Acceptor.closeQuietly(stream))) {
             stream.socket().setSoTimeout(STREAM_TIMEOUT_MILLIS);
             byte[] length = stream.socket().getInputStream().readNBytes(2);
             while (length.length == 2) {
@@ -313,7 +313,7 @@ public final class Resolver implements Closeable {
                 if (query.isEmpty()) {
                     return;
                 }
-                share.resize(CLIENT_BYTES + 3L * bytes);
+                share.resize(TCP_CLIENT_BYTES + 3L * bytes);
                 ByteBuffer response = respondFromNames(client, query.get(), false)
                         .orElseGet(() -> forward(client, query.get(), false));
                 ByteBuffer out = ByteBuffer.allocate(2 + response.remaining());
@@ -384,7 +384,7 @@ public final class Resolver implements Closeable {
         }
         // Names such as `db.backend` belong to the cluster too, but those of the outside must not wait.
         ByteBuffer outside = queryUpstream(client, query, datagram);
-        boolean isDoubted = DnsMessage.isError(outside) && System.nanoTime() - startedNanos < DOUBT_PERIOD.toNanos();
+        boolean isDoubted = DnsMessage.isError(outside) && System.nanoTime() - startedNanos < STARTUP_GRACE_PERIOD.toNanos();
         return isDoubted ? awaitNames(client, query, datagram).orElse(outside) : outside;
     }
 
@@ -394,7 +394,7 @@ public final class Resolver implements Closeable {
             return query.failure();
         }
         // The query is held as bytes and as a name.
-        long bytes = (datagram ? DATAGRAM_CLIENT_BYTES : CLIENT_BYTES)
+        long bytes = (datagram ? DATAGRAM_CLIENT_BYTES : TCP_CLIENT_BYTES)
                 + 2L * query.asReceived().remaining();
         try (var _ = memory.take(client.sockets(), bytes, Thread.currentThread()::interrupt)) {
             return resolveSlowPath(client, query, datagram);

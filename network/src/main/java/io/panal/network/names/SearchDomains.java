@@ -12,15 +12,15 @@ import java.util.stream.Stream;
 public final class SearchDomains {
     private static final Duration SEARCH_PERIOD = Duration.ofSeconds(2);
     /// Of domains and of remembered names, because a deployer chooses both.
-    private static final int COUNT_MAX = 16;
+    private static final int ENTRIES_MAX = 16;
     private static final int NAME_CHARACTERS_MAX = 253;
 
     private final List<String> suffixes;
-    private final SequencedMap<String, Deadline> denied = new LinkedHashMap<>();
+    private final SequencedMap<String, Deadline> deniedNames = new LinkedHashMap<>();
 
     SearchDomains(List<String> domains) {
         suffixes = domains.stream()
-                .limit(COUNT_MAX)
+                .limit(ENTRIES_MAX)
                 .map(domain -> "." + domain.toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""))
                 .distinct()
                 .toList();
@@ -40,15 +40,15 @@ public final class SearchDomains {
     /// Notes that a search may begin. The name may get an address before it ends.
     synchronized void recordDenial(String name) {
         if (name.length() <= NAME_CHARACTERS_MAX) {
-            denied.putLast(name, Deadline.after(SEARCH_PERIOD));
+            deniedNames.putLast(name, Deadline.after(SEARCH_PERIOD));
         }
-        if (denied.size() > COUNT_MAX) {
-            denied.pollFirstEntry();
+        if (deniedNames.size() > ENTRIES_MAX) {
+            deniedNames.pollFirstEntry();
         }
     }
 
     synchronized boolean wasJustDenied(String name) {
-        Deadline end = denied.get(name);
+        Deadline end = deniedNames.get(name);
         return end != null && !end.isOver();
     }
 }

@@ -41,14 +41,14 @@ record ServiceNames(
 
     ServiceNames next(List<OverlayNetwork.Service> next) {
         ListChange<OverlayNetwork.Service> change = ListChange.between(services, next);
-        PMap<String, List<RecordSet>> nextAnswers = recordSets;
+        PMap<String, List<RecordSet>> nextRecordSets = recordSets;
         PMap<InetAddress, String> nextNames = names;
         for (OverlayNetwork.Service removed : change.removed()) {
             for (String name : addressesByName(removed).keySet()) {
-                List<RecordSet> others = nextAnswers.getOrDefault(name, List.of()).stream()
-                        .filter(answer -> !answer.service().equals(removed))
+                List<RecordSet> others = nextRecordSets.getOrDefault(name, List.of()).stream()
+                        .filter(recordSet -> !recordSet.service().equals(removed))
                         .toList();
-                nextAnswers = others.isEmpty() ? nextAnswers.minus(name) : nextAnswers.plus(name, others);
+                nextRecordSets = others.isEmpty() ? nextRecordSets.minus(name) : nextRecordSets.plus(name, others);
             }
             nextNames = nextNames.minusAll(nameByAddress(removed).keySet());
         }
@@ -56,34 +56,34 @@ record ServiceNames(
             Set<String> unique = added.scope().isEmpty() ? Set.of() : uniqueNames(added);
             for (var entry : addressesByName(added).entrySet()) {
                 Optional<NameScope> scope = unique.contains(entry.getKey()) ? Optional.empty() : added.scope();
-                List<RecordSet> others = nextAnswers.getOrDefault(entry.getKey(), List.of());
+                List<RecordSet> others = nextRecordSets.getOrDefault(entry.getKey(), List.of());
                 List<RecordSet> all = Stream.concat(others.stream(), Stream.of(new RecordSet(added, entry.getValue(), scope)))
                         .toList();
-                nextAnswers = nextAnswers.plus(entry.getKey(), all);
+                nextRecordSets = nextRecordSets.plus(entry.getKey(), all);
             }
             nextNames = nextNames.plusAll(nameByAddress(added));
         }
-        return new ServiceNames(next, nextAnswers, nextNames);
+        return new ServiceNames(next, nextRecordSets, nextNames);
     }
 
     /// @param name the name in lower case
-    /// @param isSeen chooses among the aliases and host names of deployers
-    Stream<InetAddress> addresses(String name, Predicate<NameScope> isSeen) {
-        return visibleRecordSets(name, isSeen).flatMap(answer -> answer.addresses().stream());
+    /// @param isVisible chooses among the aliases and host names of deployers
+    Stream<InetAddress> addresses(String name, Predicate<NameScope> isVisible) {
+        return visibleRecordSets(name, isVisible).flatMap(recordSet -> recordSet.addresses().stream());
     }
 
     /// Whether it is the name of a slot, of a task, or of all tasks of a service, with or without an address.
-    boolean isTaskName(String name, Predicate<NameScope> isSeen) {
+    boolean isTaskName(String name, Predicate<NameScope> isVisible) {
         Matcher task = TASK.matcher(name);
-        return (task.matches() && visibleRecordSets(task.group(1), isSeen).findAny().isPresent())
-                || visibleRecordSets(name, isSeen)
-                        .anyMatch(answer -> TASKS_OF_SERVICE.matcher(name).matches()
-                                || answer.service().slotNames().stream().anyMatch(name::equalsIgnoreCase));
+        return (task.matches() && visibleRecordSets(task.group(1), isVisible).findAny().isPresent())
+                || visibleRecordSets(name, isVisible)
+                        .anyMatch(recordSet -> TASKS_OF_SERVICE.matcher(name).matches()
+                                || recordSet.service().slotNames().stream().anyMatch(name::equalsIgnoreCase));
     }
 
-    Stream<RecordSet> visibleRecordSets(String name, Predicate<NameScope> isSeen) {
+    Stream<RecordSet> visibleRecordSets(String name, Predicate<NameScope> isVisible) {
         return recordSets.getOrDefault(name, List.of()).stream()
-                .filter(answer -> answer.scope().stream().allMatch(isSeen));
+                .filter(recordSet -> recordSet.scope().stream().allMatch(isVisible));
     }
 
     /// The names of the service and of its tasks, which the leader has judged to be its stack's.

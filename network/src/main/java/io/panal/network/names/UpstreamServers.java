@@ -31,7 +31,7 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
     private static final int TIMEOUT_MILLIS = 2_000;
     private static final Duration AVOIDANCE_PERIOD = Duration.ofSeconds(10);
     /// The largest answer by UDP that RFC 6891, 6.2.5 suggests. A longer one is cut, and the client asks by TCP.
-    static final int DATAGRAM_BYTES = 4096;
+    static final int UDP_RESPONSE_BYTES_MAX = 4096;
 
     private static final int FLAGS_OFFSET = 2;
     private static final byte TRUNCATED = 0x02;
@@ -93,9 +93,9 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
             channel.connect(to);
             channel.write(query.asReceived());
             channel.socket().setSoTimeout(TIMEOUT_MILLIS);
-            DatagramPacket response = new DatagramPacket(new byte[DATAGRAM_BYTES + 1], DATAGRAM_BYTES + 1);
+            DatagramPacket response = new DatagramPacket(new byte[UDP_RESPONSE_BYTES_MAX + 1], UDP_RESPONSE_BYTES_MAX + 1);
             channel.socket().receive(response);
-            if (response.getLength() > DATAGRAM_BYTES) {
+            if (response.getLength() > UDP_RESPONSE_BYTES_MAX) {
                 response.getData()[FLAGS_OFFSET] |= TRUNCATED;
             }
             return query.validateResponse(ByteBuffer.wrap(response.getData(), 0, response.getLength()));

@@ -19,26 +19,26 @@ import java.util.stream.Collectors;
 public final class UpstreamWatch {
     /// A task that waits for a service asks for `db`, `db.shop_default` or `db.1.ID`, and servers ask for the
     /// names of their clients' addresses.
-    private static final Pattern OUTSIDE =
+    private static final Pattern EXTERNAL_NAME =
             Pattern.compile(".+\\.(?!(arpa|local|localdomain|localhost|invalid)$)[a-z]+");
 
     /// Asks for the servers of the root (RFC 1035, 4.1), which no owner of a domain can make fail.
-    private static final byte[] ROOT = {0x50, 0x41, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0, 1};
+    private static final byte[] ROOT_NS_QUERY = {0x50, 0x41, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0, 1};
 
     /// Programs look for updates when they start. Only one that goes on asking needs the answer.
-    private static final Duration NEED = Duration.ofSeconds(30);
+    private static final Duration SUSTAINED_FAILURE_PERIOD = Duration.ofSeconds(30);
 
-    private static final Duration NEED_RETENTION = Duration.ofSeconds(25);
-    private static final Duration PROOF_RETENTION = Duration.ofSeconds(10);
+    private static final Duration FAILURE_GAP_MAX = Duration.ofSeconds(25);
+    private static final Duration SUCCESS_VALIDITY = Duration.ofSeconds(10);
 
     private final UpstreamServers upstream;
-    private Optional<DnsMessage> answered = Optional.empty();
-    private Deadline proven = Deadline.after(Duration.ZERO);
-    private Deadline asked = Deadline.after(Duration.ZERO);
-    private Stopwatch failing = Stopwatch.start();
-    private boolean isNeeded;
+    private Optional<DnsMessage> lastSuccessfulQuery = Optional.empty();
+    private Deadline healthyUntil = Deadline.after(Duration.ZERO);
+    private Deadline failureRunExpiry = Deadline.after(Duration.ZERO);
+    private Stopwatch sinceFirstFailure = Stopwatch.start();
+    private boolean hasSustainedFailures;
     private boolean isProbing;
-    private String failure = "";
+    private String probeError = "";
 
     UpstreamWatch(UpstreamServers upstream) {
         this.upstream = upstream;
@@ -46,7 +46,7 @@ public final class UpstreamWatch {
 
     /// Notes what the host's servers have made of a task's query.
     void recordResult(DnsMessage query, Optional<ByteBuffer> response) {
-        if (!OUTSIDE.matcher(query.name()).matches()) {
+        if (!EXTERNAL_NAME.matcher(query.name()).matches()) {
             return;
         }
         if (isUseful(response)) {
@@ -58,51 +58,53 @@ public final class UpstreamWatch {
     }
 
     private synchronized void recordSuccess(DnsMessage query) {
-        answered = Optional.of(query);
-        proven = Deadline.after(PROOF_RETENTION);
-        failure = "";
+        lastSuccessfulQuery = Optional.of(query);
+        healthyUntil = Deadline.after(SUCCESS_VALIDITY);
+        probeError = "";
     }
 
     private synchronized void recordFailure() {
-        failing = asked.isOver() ? Stopwatch.start() : failing;
-        asked = Deadline.after(NEED_RETENTION);
-        isNeeded = failing.hasReached(NEED);
+        sinceFirstFailure = failureRunExpiry.isOver() ? Stopwatch.start() : sinceFirstFailure;
+        failureRunExpiry = Deadline.after(FAILURE_GAP_MAX);
+        hasSustainedFailures = sinceFirstFailure.hasReached(SUSTAINED_FAILURE_PERIOD);
     }
 
     /// Begins to ask the servers, and returns what the previous look has found.
     public synchronized Optional<Condition> check() {
-        if (answered.isEmpty() && asked.isOver()) {
+        if (lastSuccessfulQuery.isEmpty() && failureRunExpiry.isOver()) {
             return Optional.empty();
         }
-        if (proven.isOver() && !isProbing) {
+        if (healthyUntil.isOver() && !isProbing) {
             isProbing = true;
-            Optional<DnsMessage> known = answered;
+            Optional<DnsMessage> known = lastSuccessfulQuery;
             Thread.ofVirtual().name("resolver-probe").start(() -> onProbeFinished(probe(known)));
         }
-        return failure.isEmpty() || (answered.isEmpty() && !isNeeded)
+        return probeError.isEmpty() || (lastSuccessfulQuery.isEmpty() && !hasSustainedFailures)
                 ? Optional.empty()
                 : Optional.of(Condition.warning(
                                 Kind.NETWORKS,
-                                "tasks cannot resolve outside names: " + failure,
+                                "tasks cannot resolve outside names: " + probeError,
                                 Remedy.REPAIR_NAMES.text())
                         .withSubject("names"));
     }
 
-    private synchronized void onProbeFinished(String result) {
+    private synchronized void onProbeFinished(String errorMessage) {
         isProbing = false;
-        failure = proven.isOver() ? result : "";
+        probeError = healthyUntil.isOver() ? errorMessage : "";
     }
 
-    /// @param known a query that was answered before, because a company's server may know only its own names
+    /// @param fallbackQuery a query that was answered before, because a company's server may know only its own
+    /// names
+    ///
     /// @return empty if a server answers
-    private String probe(Optional<DnsMessage> known) {
+    private String probe(Optional<DnsMessage> fallbackQuery) {
         List<UpstreamServers.Server> servers = upstream.servers();
         if (servers.isEmpty()) {
             return "the host has no DNS server";
         }
         Optional<ByteBuffer> response =
-                upstream.forward(DnsMessage.parseQuery(ByteBuffer.wrap(ROOT)).orElseThrow(), servers, true);
-        if (isUseful(response) || isUseful(known.flatMap(query -> upstream.forward(query, servers, true)))) {
+                upstream.forward(DnsMessage.parseQuery(ByteBuffer.wrap(ROOT_NS_QUERY)).orElseThrow(), servers, true);
+        if (isUseful(response) || isUseful(fallbackQuery.flatMap(query -> upstream.forward(query, servers, true)))) {
             return "";
         }
         return "%s from the DNS server %s"

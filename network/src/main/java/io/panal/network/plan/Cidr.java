@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 public record Cidr(
         @JsonFormat(shape = JsonFormat.Shape.NUMBER) InetAddress address, int prefix) {
     /// Two or more groups of zeros in a row.
-    private static final Pattern ZEROS = Pattern.compile("(?<![0-9a-f])0(?::0)+(?![0-9a-f])");
+    private static final Pattern ZERO_GROUPS = Pattern.compile("(?<![0-9a-f])0(?::0)+(?![0-9a-f])");
 
     /// @param text such as `10.0.0.2/24`
     /// @throws IllegalArgumentException if the text has another form
@@ -83,8 +83,8 @@ public record Cidr(
     }
 
     /// The next address; the first one follows the last one.
-    public InetAddress nextAddress(InetAddress one) {
-        byte[] bytes = one.getAddress();
+    public InetAddress nextAddress(InetAddress previous) {
+        byte[] bytes = previous.getAddress();
         for (int i = bytes.length - 1; i >= 0; i--) {
             bytes[i]++;
             if (bytes[i] != 0) {
@@ -109,7 +109,7 @@ public record Cidr(
             return full;
         }
         String plain = full.replaceFirst("%.*", "");
-        Optional<MatchResult> longest = ZEROS.matcher(plain)
+        Optional<MatchResult> longest = ZERO_GROUPS.matcher(plain)
                 .results()
                 .reduce((one, other) -> other.group().length() > one.group().length() ? other : one);
         return longest.map(zeros -> plain.substring(0, zeros.start()).replaceFirst(":$", "")
@@ -122,7 +122,7 @@ public record Cidr(
     ///
     /// @throws IllegalArgumentException for other forms, such as Java's `10.9` for 10.0.0.9
     public static InetAddress parseAddress(String text) {
-        if (!text.contains(":") && text.chars().filter(each -> each == '.').count() != 3) {
+        if (!text.contains(":") && text.chars().filter(character -> character == '.').count() != 3) {
             throw new IllegalArgumentException("not an address: " + text);
         }
         return InetAddress.ofLiteral(text);

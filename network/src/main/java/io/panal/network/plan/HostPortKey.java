@@ -21,8 +21,8 @@ public record HostPortKey(Protocol protocol, int port, String address) implement
     /// @return empty for another protocol, such as `sctp`
     public static Optional<HostPortKey> of(String protocol, int port, String address) {
         return Stream.of(Protocol.values())
-                .filter(each -> each.word().equals(protocol))
-                .map(each -> new HostPortKey(each, port, address))
+                .filter(candidate -> candidate.word().equals(protocol))
+                .map(candidate -> new HostPortKey(candidate, port, address))
                 .findFirst();
     }
 

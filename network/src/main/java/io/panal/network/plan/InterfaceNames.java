@@ -8,19 +8,19 @@ import java.util.UUID;
 /// Each begins with `panal`, so that it is never one of Docker's, and one rule of a firewall covers all. The kernel
 /// allows 15 bytes.
 public final class InterfaceNames {
-    private static final String PORT = "panalv";
-    private static final int DIGITS = 9;
+    private static final String VETH_PREFIX = "panalv";
+    private static final int ID_DIGITS = 9;
 
     private InterfaceNames() {}
 
     /// The bridge of a network.
     public static String bridge(String networkId) {
-        return "panal-" + networkId.substring(0, DIGITS);
+        return "panal-" + networkId.substring(0, ID_DIGITS);
     }
 
     /// The parent of a macvlan or ipvlan network that has none on the host.
     public static String parent(String networkId) {
-        return "panalm" + networkId.substring(0, DIGITS);
+        return "panalm" + networkId.substring(0, ID_DIGITS);
     }
 
     /// The other end of a [#parent].
@@ -33,11 +33,11 @@ public final class InterfaceNames {
     /// @param device the task's end
     public static String port(String taskId, String device) {
         UUID hash = UUID.nameUUIDFromBytes((taskId + " " + device).getBytes(StandardCharsets.UTF_8));
-        return PORT + hash.toString().replace("-", "").substring(0, DIGITS);
+        return VETH_PREFIX + hash.toString().replace("-", "").substring(0, ID_DIGITS);
     }
 
     /// Whether a name is that of a [#port].
     public static boolean isPort(String name) {
-        return name.matches(PORT + "[0-9a-f]{" + DIGITS + "}");
+        return name.matches(VETH_PREFIX + "[0-9a-f]{" + ID_DIGITS + "}");
     }
 }

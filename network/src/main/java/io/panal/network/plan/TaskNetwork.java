@@ -19,7 +19,7 @@ public record TaskNetwork(
         List<HostPort> hostPorts,
         boolean gateway,
         Names names) {
-    private static final String STANDALONE = "run-";
+    private static final String STANDALONE_ID_PREFIX = "run-";
 
     public TaskNetwork {
         attachments = List.copyOf(attachments);
@@ -30,12 +30,12 @@ public record TaskNetwork(
     ///
     /// @param containerId 64 hexadecimal digits
     public static String standaloneId(String containerId) {
-        return STANDALONE + containerId.substring(0, 16);
+        return STANDALONE_ID_PREFIX + containerId.substring(0, 16);
     }
 
     /// Whether the id belongs to a standalone container.
     public static boolean isStandalone(String taskId) {
-        return taskId.startsWith(STANDALONE);
+        return taskId.startsWith(STANDALONE_ID_PREFIX);
     }
 
     /// Whether this is the network of a standalone container.
@@ -46,8 +46,8 @@ public record TaskNetwork(
     /// Whether published ports lead to the task over this ingress network, which then is its way outside.
     public boolean isInMesh(Optional<String> ingressId) {
         return attachments.stream()
-                .anyMatch(each -> ingressId.equals(Optional.of(each.networkId()))
-                        && !each.device().equals(Attachment.ROUTES_DEVICE));
+                .anyMatch(attachment -> ingressId.equals(Optional.of(attachment.networkId()))
+                        && !attachment.device().equals(Attachment.ROUTES_DEVICE));
     }
 
     /// The same task with additional networks.
@@ -60,7 +60,7 @@ public record TaskNetwork(
     /// The same task without some of its networks.
     public TaskNetwork withoutNetworks(Set<String> networkIds) {
         List<Attachment> kept = attachments.stream()
-                .filter(each -> !networkIds.contains(each.networkId()))
+                .filter(attachment -> !networkIds.contains(attachment.networkId()))
                 .toList();
         return new TaskNetwork(taskId, hostname, kept, hostPorts, gateway, names);
     }

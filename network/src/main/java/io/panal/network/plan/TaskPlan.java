@@ -21,11 +21,11 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
     /// Begins the names of tasks' bridge ports in overlays.
     public static final String PORT_PREFIX = "t-";
 
-    private static final String DEFAULT_DEVICE = "eth";
+    private static final String DEVICE_PREFIX = "eth";
     /// Standalone containers join and leave networks, so the gateway bridge's interface cannot have the next
     /// number.
     private static final String STANDALONE_GATEWAY_DEVICE = "gateway";
-    private static final int PORT_NAME_CHARACTERS = 15;
+    private static final int INTERFACE_NAME_LENGTH_MAX = 15;
 
     public TaskPlan {
         endpoints = List.copyOf(endpoints);
@@ -40,9 +40,9 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
             Function<String, Optional<HostNetwork>> networks,
             Optional<Cidr> gatewayAddress) {
         Stream<TaskNetwork.Attachment> ingress =
-                task.attachments().stream().filter(each -> ingressId.equals(Optional.of(each.networkId())));
+                task.attachments().stream().filter(candidate -> ingressId.equals(Optional.of(candidate.networkId())));
         Stream<TaskNetwork.Attachment> others =
-                task.attachments().stream().filter(each -> !ingressId.equals(Optional.of(each.networkId())));
+                task.attachments().stream().filter(candidate -> !ingressId.equals(Optional.of(candidate.networkId())));
         List<TaskEndpoint> endpoints = new ArrayList<>();
         Set<String> devices = new HashSet<>();
         for (TaskNetwork.Attachment attachment : Stream.concat(ingress, others).toList()) {
@@ -62,10 +62,10 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
             return attachment.device();
         }
         int number = 0;
-        while (!taken.add(DEFAULT_DEVICE + number)) {
+        while (!taken.add(DEVICE_PREFIX + number)) {
             number++;
         }
-        return DEFAULT_DEVICE + number;
+        return DEVICE_PREFIX + number;
     }
 
     public boolean isIpv4Only() {
@@ -125,7 +125,7 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
     /// The name of the task's bridge port in the namespace of each overlay.
     private String overlayPort() {
         String name = PORT_PREFIX + task.taskId();
-        return name.substring(0, Math.min(PORT_NAME_CHARACTERS, name.length()));
+        return name.substring(0, Math.min(INTERFACE_NAME_LENGTH_MAX, name.length()));
     }
 
     /// The name of the task's port of the gateway bridge.
@@ -155,20 +155,20 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
     public String gatewayDevice() {
         return task.isStandalone()
                 ? STANDALONE_GATEWAY_DEVICE
-                : DEFAULT_DEVICE + endpoints(false).size();
+                : DEVICE_PREFIX + endpoints(false).size();
     }
 
     /// The endpoint that is [only for routes][TaskEndpoint#isForRoutes], or all others.
     public List<TaskEndpoint> endpoints(boolean forRoutes) {
         return endpoints.stream()
-                .filter(each -> each.isForRoutes() == forRoutes)
+                .filter(endpoint -> endpoint.isForRoutes() == forRoutes)
                 .toList();
     }
 
     /// The addresses of the task's host name: those in its networks, or else that on the gateway bridge.
     public List<Cidr> hostnameAddresses() {
         List<Cidr> inNetworks = endpoints(false).stream()
-                .flatMap(each -> each.addresses().stream())
+                .flatMap(endpoint -> endpoint.addresses().stream())
                 .toList();
         return inNetworks.isEmpty() ? gatewayAddress.stream().toList() : inNetworks;
     }

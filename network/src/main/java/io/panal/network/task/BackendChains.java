@@ -18,7 +18,7 @@ import java.util.TreeSet;
 /// to two services alternately would always reach the same task of each.
 public final class BackendChains {
     /// A prime number, so that ports and addresses with round differences get different chains.
-    private static final int COUNTERS = 61;
+    private static final int CHAIN_BUCKETS = 61;
 
     private BackendChains() {}
 
@@ -47,11 +47,11 @@ public final class BackendChains {
     public static final class DifferenceCache {
         /// By identity of the lists, because comparing their content would take as long as computing the
         /// difference.
-        private final IdentityHashMap<List<InetAddress>, IdentityHashMap<List<InetAddress>, Difference>> known =
+        private final IdentityHashMap<List<InetAddress>, IdentityHashMap<List<InetAddress>, Difference>> cache =
                 new IdentityHashMap<>();
 
         Difference between(List<InetAddress> before, List<InetAddress> after) {
-            return known.computeIfAbsent(before, _ -> new IdentityHashMap<>())
+            return cache.computeIfAbsent(before, _ -> new IdentityHashMap<>())
                     .computeIfAbsent(after, _ -> Difference.between(before, after));
         }
     }
@@ -100,6 +100,6 @@ public final class BackendChains {
     /// @param backends the number of slots
     /// @param service the service's port or address as a number
     public static String chainName(String kind, int backends, int service) {
-        return "%s_%d_%d".formatted(kind, backends, backends == 1 ? 0 : Math.floorMod(service, COUNTERS));
+        return "%s_%d_%d".formatted(kind, backends, backends == 1 ? 0 : Math.floorMod(service, CHAIN_BUCKETS));
     }
 }

@@ -17,9 +17,9 @@ import java.io.IOException;
 /// [ReplyRouting] routes by it.
 final class ConnectionMarks {
     static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.INET, "panal_mesh");
-    private static final int MANGLE = -150;
-    private static final int RAW = -300;
-    private static final int SOURCE = 100;
+    private static final int MANGLE_PRIORITY = -150;
+    private static final int RAW_PRIORITY = -300;
+    private static final int SNAT_PRIORITY = 100;
     private static final boolean HAS_ENTRY_ADDRESSES = EntryAddresses.areSupported();
 
     private ConnectionMarks() {}
@@ -27,7 +27,7 @@ final class ConnectionMarks {
     static void writeTable(Netlink netfilter) throws IOException {
         Nftables table = new Nftables(TABLE.family(), TABLE.name()).recreateTable();
         addZones(table);
-        table.chain("arriving", "filter", Nftables.Hook.PREROUTING, MANGLE);
+        table.chain("arriving", "filter", Nftables.Hook.PREROUTING, MANGLE_PRIORITY);
         table.rule(
                 "arriving",
                 all(
@@ -37,7 +37,7 @@ final class ConnectionMarks {
                                 Expression.load(Expression.Base.LINK, 8, 4, FIRST),
                                 Expression.store(Expression.Connection.MARK, FIRST),
                                 Expression.store(Expression.Meta.MARK, FIRST))));
-        table.chain("replying", "route", Nftables.Hook.OUTPUT, MANGLE);
+        table.chain("replying", "route", Nftables.Hook.OUTPUT, MANGLE_PRIORITY);
         table.rule(
                 "replying",
                 Expression.load(Expression.Meta.MARK, FIRST),
@@ -55,7 +55,7 @@ final class ConnectionMarks {
     /// makes the kernel change the source port of a connection whose replies would look like those of
     /// another one.
     private static void addZones(Nftables table) {
-        table.chain("zones", "filter", Nftables.Hook.PREROUTING, RAW);
+        table.chain("zones", "filter", Nftables.Hook.PREROUTING, RAW_PRIORITY);
         table.rule(
                 "zones",
                 all(
@@ -63,7 +63,7 @@ final class ConnectionMarks {
                         group(
                                 Expression.load(Expression.Base.LINK, 10, 2, FIRST),
                                 Expression.assignOriginalZone(FIRST))));
-        table.chain("source_ports", "nat", Nftables.Hook.INPUT, SOURCE);
+        table.chain("source_ports", "nat", Nftables.Hook.INPUT, SNAT_PRIORITY);
         if (HAS_ENTRY_ADDRESSES) {
             EntryAddresses.add(table);
         }

@@ -14,7 +14,7 @@ public final class Deviations implements Closeable {
     /// Wanted, where `down` was found.
     public static final String UP = "up";
 
-    private static final int NAMED = 3;
+    private static final int SUMMARY_NAMES_MAX = 3;
 
     /// What a comparison includes.
     private enum Depth {
@@ -26,13 +26,13 @@ public final class Deviations implements Closeable {
         ALL
     }
 
-    private final boolean mending;
+    private final boolean shouldRepair;
     private final Depth depth;
     private final List<Deviation> differences = new ArrayList<>();
     private final TableCheck tables = new TableCheck();
 
-    private Deviations(boolean mending, Depth depth) {
-        this.mending = mending;
+    private Deviations(boolean shouldRepair, Depth depth) {
+        this.shouldRepair = shouldRepair;
         this.depth = depth;
     }
 
@@ -48,13 +48,13 @@ public final class Deviations implements Closeable {
 
     /// Compares everything.
     ///
-    /// @param mending whether to repair differences
-    public static Deviations forFullCheck(boolean mending) {
-        return new Deviations(mending, Depth.ALL);
+    /// @param shouldRepair whether to repair differences
+    public static Deviations forFullCheck(boolean shouldRepair) {
+        return new Deviations(shouldRepair, Depth.ALL);
     }
 
     public boolean shouldRepair() {
-        return mending;
+        return shouldRepair;
     }
 
     public boolean isDeep() {
@@ -72,26 +72,26 @@ public final class Deviations implements Closeable {
         // Two comparisons may find the same difference, for example at the host's interface of
         // the ingress network.
         if (differences.stream()
-                .noneMatch(each -> each.where().equals(where)
-                        && each.what().equals(what)
-                        && each.found().equals(found))) {
+                .noneMatch(deviation -> deviation.where().equals(where)
+                        && deviation.what().equals(what)
+                        && deviation.found().equals(found))) {
             differences.add(new Deviation(where, what, found, desired));
         }
-        return mending;
+        return shouldRepair;
     }
 
     /// Records a difference if a condition is false.
     ///
     /// @return whether to repair it now
-    public boolean reportUnless(boolean holds, String where, String what, String found, String desired) {
-        return !holds && report(where, what, found, desired);
+    public boolean reportUnless(boolean isCorrect, String where, String what, String found, String desired) {
+        return !isCorrect && report(where, what, found, desired);
     }
 
     /// Joins names for one difference; of many, only the first few.
     public static String summary(List<String> names) {
-        return names.size() <= NAMED
+        return names.size() <= SUMMARY_NAMES_MAX
                 ? String.join(", ", names)
-                : "%s and %d more".formatted(String.join(", ", names.subList(0, NAMED)), names.size() - NAMED);
+                : "%s and %d more".formatted(String.join(", ", names.subList(0, SUMMARY_NAMES_MAX)), names.size() - SUMMARY_NAMES_MAX);
     }
 
     public List<Deviation> differences() {

@@ -23,14 +23,14 @@ import java.io.IOException;
 /// the task may take the new connection for the old one, because the nodes' clocks differ. With separate addresses,
 /// the connections also differ. This works for programs that listen on the wildcard address.
 final class EntryAddresses {
-    private static final int DESTINATION = -100;
+    private static final int DNAT_PRIORITY = -100;
     /// A reserved range (RFC 1112, section 4). The last two bytes are those of the node's ingress address.
-    private static final Cidr ALL = Cidr.of("247.112.0.0/16");
+    private static final Cidr ADDRESS_RANGE = Cidr.of("247.112.0.0/16");
 
     private EntryAddresses() {}
 
     static void add(Nftables table) {
-        table.chain("entry_addresses", "nat", Nftables.Hook.PREROUTING, DESTINATION);
+        table.chain("entry_addresses", "nat", Nftables.Hook.PREROUTING, DNAT_PRIORITY);
         table.rule(
                 "entry_addresses",
                 all(
@@ -43,13 +43,13 @@ final class EntryAddresses {
                                 Expression.merge(
                                         FIRST,
                                         new byte[] {0, 0, -1, -1},
-                                        ALL.address().getAddress()),
+                                        ADDRESS_RANGE.address().getAddress()),
                                 Expression.newDestination(Expression.FAMILY_IPV4, FIRST))));
     }
 
     /// Makes all of them local addresses of the task.
     static NetlinkMessage localRoute() {
-        return Routes.localRoute(ALL.address(), ALL.prefix());
+        return Routes.localRoute(ADDRESS_RANGE.address(), ADDRESS_RANGE.prefix());
     }
 
     /// Whether this kernel can look for sockets in rules (`CONFIG_NFT_SOCKET`, Linux 5.9), tested in a

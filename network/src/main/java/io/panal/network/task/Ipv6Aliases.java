@@ -18,10 +18,10 @@ import java.util.function.Predicate;
 /// Each node derives them from the IPv4 addresses. The managers and the Engine API do not know them.
 public final class Ipv6Aliases {
     /// `fd` and the five letters of Panal.
-    private static final Cidr ALL = Cidr.of("fd70:616e:616c::/96");
+    private static final Cidr ALIAS_RANGE = Cidr.of("fd70:616e:616c::/96");
 
     private static final Cidr LINK_LOCAL = Cidr.of("fe80::/64");
-    private static final int TESTED_PORT = 1;
+    private static final int FEATURE_TEST_PORT = 1;
 
     private final KernelSettings settings;
     private final boolean areSupported;
@@ -41,7 +41,7 @@ public final class Ipv6Aliases {
 
     private static boolean canRelayHere() throws IOException {
         try (Netlink netfilter = Netlink.netfilterHere()) {
-            Ipv6Relay.writeTable(netfilter, TESTED_PORT);
+            Ipv6Relay.writeTable(netfilter, FEATURE_TEST_PORT);
             return true;
         } catch (KernelException unsupported) {
             return false;
@@ -75,17 +75,17 @@ public final class Ipv6Aliases {
     /// Whether the endpoints of an overlay have aliases.
     public static boolean hasAliases(OverlayNetwork overlay) {
         return overlay.subnets().stream()
-                .anyMatch(subnet -> ALL.contains(Cidr.of(subnet.cidr()).address()));
+                .anyMatch(subnet -> ALIAS_RANGE.contains(Cidr.of(subnet.cidr()).address()));
     }
 
     /// @param address IPv4
     public static InetAddress of(InetAddress address) {
-        return ALL.endingWith(address);
+        return ALIAS_RANGE.endingWith(address);
     }
 
     /// @param address an IPv4 address with its subnet's prefix
     public static Cidr of(Cidr address) {
-        return new Cidr(of(address.address()), ALL.prefix() + address.prefix());
+        return new Cidr(of(address.address()), ALIAS_RANGE.prefix() + address.prefix());
     }
 
     /// The next hop to a node: a link-local address, which needs neither a route nor neighbour discovery.
@@ -95,6 +95,6 @@ public final class Ipv6Aliases {
 
     /// The first bytes of all aliases.
     static byte[] prefix() {
-        return Arrays.copyOf(ALL.address().getAddress(), ALL.prefix() / 8);
+        return Arrays.copyOf(ALIAS_RANGE.address().getAddress(), ALIAS_RANGE.prefix() / 8);
     }
 }

@@ -32,8 +32,8 @@ import java.util.Optional;
 /// this relay. The redirected address contains the original port and the task's IPv4 address.
 final class Ipv6Relay implements Closeable {
     static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.IPV6, "panal_relay");
-    private static final Cidr NETWORK = Cidr.of("fd70:616e:616c:1::/64");
-    private static final int DESTINATION = 24;
+    private static final Cidr REDIRECT_RANGE = Cidr.of("fd70:616e:616c:1::/64");
+    private static final int IPV6_DESTINATION_OFFSET = 24;
     /// The highest free port is used, because programs and the kernel's ephemeral ports use lower ones.
     private static final int LAST_PORT = 65_535;
 
@@ -75,7 +75,7 @@ final class Ipv6Relay implements Closeable {
 
     private static Optional<InetSocketAddress> target(SocketChannel client) throws IOException {
         return client.getLocalAddress() instanceof InetSocketAddress redirected
-                        && NETWORK.contains(redirected.getAddress())
+                        && REDIRECT_RANGE.contains(redirected.getAddress())
                 ? Optional.of(decodeTarget(redirected.getAddress().getAddress()))
                 : Optional.empty();
     }
@@ -88,7 +88,7 @@ final class Ipv6Relay implements Closeable {
 
     /// Makes all redirected addresses local addresses of the namespace.
     static NetlinkMessage localRoute() {
-        return Routes.localRoute(NETWORK.address(), NETWORK.prefix());
+        return Routes.localRoute(REDIRECT_RANGE.address(), REDIRECT_RANGE.prefix());
     }
 
     void writeTable(Netlink netfilter) throws IOException {
@@ -99,7 +99,7 @@ final class Ipv6Relay implements Closeable {
         Expression[] toAlias = all(
                 isProtocol(Protocol.TCP),
                 group(
-                        Expression.load(Expression.Base.NETWORK, DESTINATION, Ipv6Aliases.prefix().length, FIRST),
+                        Expression.load(Expression.Base.NETWORK, IPV6_DESTINATION_OFFSET, Ipv6Aliases.prefix().length, FIRST),
                         Expression.equal(FIRST, Ipv6Aliases.prefix())));
         Nftables table = new Nftables(TABLE.family(), TABLE.name()).recreateTable();
         table.chain("arriving", "nat", Nftables.Hook.PREROUTING, -100);
@@ -109,9 +109,9 @@ final class Ipv6Relay implements Closeable {
                 all(
                         toAlias,
                         group(
-                                Expression.load(Arrays.copyOf(NETWORK.address().getAddress(), 8), FIRST),
+                                Expression.load(Arrays.copyOf(REDIRECT_RANGE.address().getAddress(), 8), FIRST),
                                 Expression.load(Expression.Base.TRANSPORT, 2, 2, FIRST + 2),
-                                Expression.load(Expression.Base.NETWORK, DESTINATION + 12, 4, FIRST + 3),
+                                Expression.load(Expression.Base.NETWORK, IPV6_DESTINATION_OFFSET + 12, 4, FIRST + 3),
                                 Expression.load(port(relayPort), FIRST + 4),
                                 Expression.newDestination(Expression.FAMILY_IPV6, FIRST, FIRST + 4))));
         table.commit(netfilter);

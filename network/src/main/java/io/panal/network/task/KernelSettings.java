@@ -26,13 +26,13 @@ public final class KernelSettings {
     private static final Path ROOT = Path.of("/proc/sys/net");
 
     private final NetworkNamespace host;
-    private final Path saved;
+    private final Path originalValuesFile;
     private final Map<String, String> desired = new LinkedHashMap<>();
 
-    /// @param saved file for the original values
-    public KernelSettings(NetworkNamespace host, Path saved) {
+    /// @param originalValuesFile file for the original values
+    public KernelSettings(NetworkNamespace host, Path originalValuesFile) {
         this.host = host;
-        this.saved = saved;
+        this.originalValuesFile = originalValuesFile;
     }
 
     /// A setting, such as `ipv4/ip_forward` with `1`.
@@ -76,7 +76,7 @@ public final class KernelSettings {
                 String found = Files.exists(file) ? readValue(file) : setting.value();
                 if (!found.equals(setting.value())) {
                     String line = setting.name() + " " + found + "\n";
-                    Files.writeString(saved, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                    Files.writeString(originalValuesFile, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
                     Files.writeString(file, setting.value());
                 }
             }
@@ -87,15 +87,15 @@ public final class KernelSettings {
     /// Makes settings of the host match, and remembers them for [#hasChanged]. Settings of missing interfaces are
     /// ignored.
     ///
-    /// @param restored whether to store the original values for [#restore]
-    public void reconcile(List<Setting> settings, boolean restored, Deviations findings) throws IOException {
+    /// @param savesOriginals whether to store the original values for [#restore]
+    public void reconcile(List<Setting> settings, boolean savesOriginals, Deviations findings) throws IOException {
         for (Setting setting : settings) {
             desired.put(setting.name(), setting.value());
             Optional<String> found = read(setting.name()).filter(value -> !value.equals(setting.value()));
             if (found.isPresent()
                     && findings.report(
                             "node", "setting net." + setting.name().replace('/', '.'), found.get(), setting.value())) {
-                if (restored) {
+                if (savesOriginals) {
                     writeRestorably(List.of(setting));
                 } else {
                     write(List.of(setting));
@@ -106,8 +106,8 @@ public final class KernelSettings {
 
     /// The names of the settings that this or an earlier daemon has changed and not restored.
     public Set<String> modifiedNames() throws IOException {
-        return Files.exists(saved)
-                ? Files.readAllLines(saved).stream()
+        return Files.exists(originalValuesFile)
+                ? Files.readAllLines(originalValuesFile).stream()
                         .map(line -> line.replaceFirst(" .*", ""))
                         .collect(Collectors.toSet())
                 : Set.of();
@@ -147,10 +147,10 @@ public final class KernelSettings {
     /// Restores the original values of all settings whose names begin with a prefix.
     public void restore(String prefix) throws IOException {
         desired.keySet().removeIf(name -> name.startsWith(prefix));
-        if (!Files.exists(saved)) {
+        if (!Files.exists(originalValuesFile)) {
             return;
         }
-        Map<Boolean, List<String>> lines = Files.readAllLines(saved).stream()
+        Map<Boolean, List<String>> lines = Files.readAllLines(originalValuesFile).stream()
                 .filter(line -> line.contains(" "))
                 .collect(Collectors.partitioningBy(line -> line.startsWith(prefix)));
         List<Setting> found = lines.getOrDefault(true, List.of()).stream()
@@ -159,9 +159,9 @@ public final class KernelSettings {
         write(found.reversed());
         List<String> others = lines.getOrDefault(false, List.of());
         if (others.isEmpty()) {
-            Files.delete(saved);
+            Files.delete(originalValuesFile);
         } else {
-            Files.write(saved, others);
+            Files.write(originalValuesFile, others);
         }
     }
 }

@@ -35,24 +35,24 @@ import java.util.stream.IntStream;
 /// services are elements of maps. Start at [#reconcile].
 public final class ServiceTable {
     private static final byte ICMP = 1;
-    private static final byte UNREACHABLE = 3;
+    private static final byte ICMP_UNREACHABLE = 3;
     private static final byte RST_ACK = 0x14;
 
     private static final String TABLE = "panal_services";
     /// From this number of tasks on, a chain has unused slots.
-    private static final int MANY = 65;
+    private static final int LARGE_SERVICE_BACKENDS_MIN = 65;
 
     public static final TableCheck.Table TABLE_ID = new TableCheck.Table(Nftables.Family.INET, TABLE);
-    static final TableCheck.Table NAMES = new TableCheck.Table(Nftables.Family.IPV4, "panal_names");
+    static final TableCheck.Table DNS_TABLE = new TableCheck.Table(Nftables.Family.IPV4, "panal_names");
 
     private final Netlink netlink;
     private final long seed;
     /// The existing chains, with the number of addresses that use each.
-    private final Map<String, Integer> chains = new HashMap<>();
+    private final Map<String, Integer> chainReferenceCounts = new HashMap<>();
     /// The tasks behind each address, in the order in which they get connections. The order survives a
     /// rewrite of the table.
-    private final Map<InetAddress, List<InetAddress>> slots = new HashMap<>();
-    private List<ServiceBackends> written = List.of();
+    private final Map<InetAddress, List<InetAddress>> backendOrderByVip = new HashMap<>();
+    private List<ServiceBackends> writtenBackends = List.of();
     private boolean isWritten;
     private boolean mayExist;
 
@@ -102,15 +102,15 @@ public final class ServiceTable {
         Nftables change = new Nftables(Nftables.Family.INET, TABLE);
         if (!isWritten) {
             addRules(change.recreateTable());
-            chains.clear();
+            chainReferenceCounts.clear();
         }
-        for (InetAddress address : ServiceBackends.changedVips(written, desired)) {
-            Optional<List<InetAddress>> old = ServiceBackends.backendsOf(written, address);
+        for (InetAddress address : ServiceBackends.changedVips(writtenBackends, desired)) {
+            Optional<List<InetAddress>> old = ServiceBackends.backendsOf(writtenBackends, address);
             Optional<List<InetAddress>> now = ServiceBackends.backendsOf(desired, address);
             if (hasSameBackends(old, now, differences)) {
                 continue;
             }
-            List<InetAddress> previous = slots.getOrDefault(address, List.of());
+            List<InetAddress> previous = backendOrderByVip.getOrDefault(address, List.of());
             List<InetAddress> before = old.isEmpty() ? List.of() : previous;
             BackendChains.Order after = now.isEmpty()
                     ? new BackendChains.Order(List.of(), Set.of())
@@ -119,15 +119,15 @@ public final class ServiceTable {
             updateEmpty(change, address, wasEmpty, now.filter(List::isEmpty).isPresent());
             updateBackends(change, address, before, after);
             if (now.isEmpty()) {
-                slots.remove(address);
+                backendOrderByVip.remove(address);
             } else {
-                slots.put(address, after.slots());
+                backendOrderByVip.put(address, after.slots());
             }
             if (before.isEmpty() && !after.slots().isEmpty()) {
                 opened.add(address);
             }
         }
-        chains.entrySet().removeIf(chain -> {
+        chainReferenceCounts.entrySet().removeIf(chain -> {
             if (chain.getValue() == 0) {
                 change.removeChain(chain.getKey());
             }
@@ -141,7 +141,7 @@ public final class ServiceTable {
             // After a failure, the next match writes the whole table.
             isWritten = isCommitted;
             mayExist = true;
-            written = isCommitted ? desired : List.of();
+            writtenBackends = isCommitted ? desired : List.of();
         }
         // A new task has no earlier connections.
         return isFirst ? Set.of() : opened;
@@ -157,11 +157,11 @@ public final class ServiceTable {
 
     /// The difference between the kernel's table and what this object wrote last.
     public Optional<String> difference(TableCheck check) throws IOException {
-        List<ServiceBackends> services = written;
+        List<ServiceBackends> services = writtenBackends;
         return isWritten
                 ? check.difference(netlink, TABLE_ID, other -> {
                     ServiceTable copy = new ServiceTable(other, seed, true);
-                    copy.slots.putAll(slots);
+                    copy.backendOrderByVip.putAll(backendOrderByVip);
                     copy.reconcile(services, new BackendChains.DifferenceCache());
                 })
                 : Optional.empty();
@@ -170,7 +170,7 @@ public final class ServiceTable {
     public void invalidate() {
         isWritten = false;
         mayExist = true;
-        written = List.of();
+        writtenBackends = List.of();
     }
 
     /// Updates the set of addresses without tasks, which reject connections.
@@ -215,11 +215,11 @@ public final class ServiceTable {
         }
         if (previous.isPresent()) {
             change.remove("service" + kind.digit(), List.of(address.getAddress()));
-            chains.merge(previous.get(), -1, Integer::sum);
+            chainReferenceCounts.merge(previous.get(), -1, Integer::sum);
         }
         if (next.isPresent()) {
             String chain = next.get();
-            if (!chains.containsKey(chain)) {
+            if (!chainReferenceCounts.containsKey(chain)) {
                 change.chain(chain);
                 // The kernel walks through the whole map for each added
                 // rule that uses it, so chains are kept and shared.
@@ -230,7 +230,7 @@ public final class ServiceTable {
                 // Slot 0 always exists.
                 change.rule(chain, Expression.goTo(fallbackChainName(kind)));
             }
-            chains.merge(chain, 1, Integer::sum);
+            chainReferenceCounts.merge(chain, 1, Integer::sum);
             change.goTo("service" + kind.digit(), address.getAddress(), chain);
         }
     }
@@ -242,11 +242,11 @@ public final class ServiceTable {
     /// the next rule chooses again; the last rule chooses only from slots that are always used.
     private static List<Integer> slotCountsPerRule(int backends) {
         int slots = slotCount(backends);
-        return backends < MANY ? List.of(slots) : List.of(slots, slots, slots, slots / 2 + 1);
+        return backends < LARGE_SERVICE_BACKENDS_MIN ? List.of(slots) : List.of(slots, slots, slots, slots / 2 + 1);
     }
 
     private static int slotCount(int backends) {
-        return backends < MANY ? backends : Integer.highestOneBit(backends - 1) << 1;
+        return backends < LARGE_SERVICE_BACKENDS_MIN ? backends : Integer.highestOneBit(backends - 1) << 1;
     }
 
     private static List<Integer> slotIndexes(int slots) {
@@ -295,7 +295,7 @@ public final class ServiceTable {
 
     /// Redirects DNS queries to 127.0.0.11 to the resolver's sockets.
     static void redirectDns(Netlink netlink, Resolver.Sockets sockets) throws IOException {
-        Nftables table = new Nftables(NAMES.family(), NAMES.name()).recreateTable();
+        Nftables table = new Nftables(DNS_TABLE.family(), DNS_TABLE.name()).recreateTable();
         table.chain("querying", "nat", Nftables.Hook.OUTPUT, -101);
         byte[] resolver = {127, 0, 0, 11};
         for (Protocol protocol : Protocol.values()) {
@@ -331,7 +331,7 @@ public final class ServiceTable {
                 Expression.load(Expression.Meta.PROTOCOL, FIRST),
                 Expression.equal(FIRST, new byte[] {ICMP}),
                 Expression.load(Expression.Base.TRANSPORT, 0, 1, FIRST),
-                Expression.equal(FIRST, new byte[] {UNREACHABLE}));
+                Expression.equal(FIRST, new byte[] {ICMP_UNREACHABLE}));
         // Only the reset that answers a SYN has the sequence number 0 (RFC 9293, 3.10.7.1).
         Expression[] isReset = group(
                 Expression.load(Expression.Base.TRANSPORT, 13, 1, FIRST),

@@ -17,9 +17,9 @@ public final class TableCheck implements Closeable {
     /// What a table should contain, in a `Deviation`.
     public static final String AS_WRITTEN = "as this node writes it";
 
-    private static final int MTU = 1500;
+    private static final int DUMMY_INTERFACE_MTU = 1500;
 
-    private Optional<Netlink> empty = Optional.empty();
+    private Optional<Netlink> scratchSocket = Optional.empty();
     /// Identifies a table.
     public record Table(Nftables.Family family, String name) {
         /// The table's name for users.
@@ -50,22 +50,22 @@ public final class TableCheck implements Closeable {
     }
 
     private Netlink openScratchNamespace() throws IOException {
-        if (empty.isEmpty()) {
-            empty = Optional.of(NetworkNamespace.inTemporary(() -> {
+        if (scratchSocket.isEmpty()) {
+            scratchSocket = Optional.of(NetworkNamespace.inTemporary(() -> {
                 try (Netlink route = Netlink.routeHere()) {
                     // An egress chain needs its interface.
-                    route.send(Links.bridge(TaskNamespace.INGRESS_DEVICE, MTU));
+                    route.send(Links.bridge(TaskNamespace.INGRESS_DEVICE, DUMMY_INTERFACE_MTU));
                 }
                 return Netlink.netfilterHere();
             }));
         }
-        return empty.get();
+        return scratchSocket.get();
     }
 
     @Override
     public void close() throws IOException {
-        if (empty.isPresent()) {
-            empty.get().close();
+        if (scratchSocket.isPresent()) {
+            scratchSocket.get().close();
         }
     }
 }

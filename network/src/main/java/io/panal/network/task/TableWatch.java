@@ -8,24 +8,24 @@ import java.io.IOException;
 /// counts this daemon's.
 public final class TableWatch {
     private final Netlink netfilter;
-    private int generation;
-    private int batches;
+    private int lastGeneration;
+    private int lastOwnBatchCount;
     private boolean hasChanged;
     /// @param hasChanged whether the tables may have been changed before
     public TableWatch(Netlink netfilter, boolean hasChanged) throws IOException {
         this.netfilter = netfilter;
         this.hasChanged = hasChanged;
-        batches = netfilter.batches();
-        generation = Nftables.generation(netfilter);
+        lastOwnBatchCount = netfilter.batches();
+        lastGeneration = Nftables.generation(netfilter);
     }
 
     /// Whether another program has changed a table since the last [#reset].
     public boolean hasChanged() throws IOException {
         int now = Nftables.generation(netfilter);
         int ownBatches = netfilter.batches();
-        hasChanged |= now - generation != ownBatches - batches;
-        generation = now;
-        batches = ownBatches;
+        hasChanged |= now - lastGeneration != ownBatches - lastOwnBatchCount;
+        lastGeneration = now;
+        lastOwnBatchCount = ownBatches;
         return hasChanged;
     }
 

@@ -32,8 +32,8 @@ import java.util.stream.Collectors;
 
 /// The network namespace of a task. Start at [#create].
 public final class TaskNamespace implements Closeable {
-    private static final int LOOPBACK = 1;
-    private static final int HOST_PREFIX = 128;
+    private static final int LOOPBACK_INDEX = 1;
+    private static final int IPV6_HOST_PREFIX_LENGTH = 128;
     private static final int MARKED_TABLE = 100;
     static final String INGRESS_DEVICE = "eth0";
     /// Value of `addr_gen_mode` that disables link-local addresses.
@@ -44,7 +44,7 @@ public final class TaskNamespace implements Closeable {
     private final Resolver.Sockets resolverSockets;
     private final KernelNotifications notifications;
     private final TableWatch tables;
-    private final Set<InetAddress> entries = new HashSet<>();
+    private final Set<InetAddress> entryNodes = new HashSet<>();
     private final Set<Cidr> addedSubnets = new HashSet<>();
     private boolean haveLinksChanged;
     /// Present if the task has an [IPv6 alias][Ipv6Aliases].
@@ -82,7 +82,7 @@ public final class TaskNamespace implements Closeable {
                 opened.push(route);
                 // While `lo` is down, a socket bound to 127.0.0.11
                 // would answer from another address.
-                route.send(Links.up(LOOPBACK));
+                route.send(Links.up(LOOPBACK_INDEX));
                 Netlink netfilter = Netlink.netfilterHere();
                 opened.push(netfilter);
                 KernelNotifications notifications = KernelNotifications.ofLinksHere();
@@ -91,8 +91,8 @@ public final class TaskNamespace implements Closeable {
                 opened.push(resolver);
                 return new Sockets(route, netfilter, notifications, resolver);
             } catch (IOException | RuntimeException failure) {
-                for (Closeable each : opened) {
-                    each.close();
+                for (Closeable socket : opened) {
+                    socket.close();
                 }
                 throw failure;
             }
@@ -192,16 +192,16 @@ public final class TaskNamespace implements Closeable {
 
     /// Configures the task's IPv6 alias, unless this daemon has already done so.
     ///
-    /// @param haveReturned whether the aliases were missing for a while; the kernel then has forgotten the
+    /// @param wereReenabled whether the aliases were missing for a while; the kernel then has forgotten the
     ///     routes
-    public void configureAlias(OutboundRoutes routes, boolean haveReturned) throws IOException {
-        boolean before = relay.isPresent();
-        if (routes.alias().isEmpty() || (before && !haveReturned)) {
+    public void configureAlias(OutboundRoutes routes, boolean wereReenabled) throws IOException {
+        boolean wasConfigured = relay.isPresent();
+        if (routes.alias().isEmpty() || (wasConfigured && !wereReenabled)) {
             return;
         }
         Ipv6Alias alias = routes.alias().get();
         enableIpv6(alias);
-        if (!before) {
+        if (!wasConfigured) {
             relay = Optional.of(Ipv6Relay.open(namespace, alias.address()));
         }
         relay.orElseThrow().writeTable(netfilter);
@@ -212,7 +212,7 @@ public final class TaskNamespace implements Closeable {
                     .filter(Links.Link::up)
                     .isPresent();
             if (isUp
-                    && (before
+                    && (wasConfigured
                             || Routes.addresses(route).stream()
                                     .noneMatch(address -> address.address().equals(alias.address())))) {
                 route.send(aliasRequests(route, alias, routes.isMarked()));
@@ -247,7 +247,7 @@ public final class TaskNamespace implements Closeable {
         InetAddress hop = alias.hop().gateway();
         List<NetlinkMessage> messages = new ArrayList<>();
         messages.add(Ipv6Relay.localRoute());
-        messages.add(Routes.addAddress(LOOPBACK, alias.address(), HOST_PREFIX));
+        messages.add(Routes.addAddress(LOOPBACK_INDEX, alias.address(), IPV6_HOST_PREFIX_LENGTH));
         messages.add(Neighbours.addNeighbour(index, hop));
         messages.add(Routes.withSource(alias.address(), Routes.defaultRoute(hop, index)));
         if (isMarked) {
@@ -330,7 +330,7 @@ public final class TaskNamespace implements Closeable {
             return false;
         }
         reconcileInterfaces(plan, outbound, findings);
-        reconcileTable(plan, ServiceTable.NAMES, netlink -> ServiceTable.redirectDns(netlink, resolverSockets), findings);
+        reconcileTable(plan, ServiceTable.DNS_TABLE, netlink -> ServiceTable.redirectDns(netlink, resolverSockets), findings);
         if (outbound.filter(OutboundRoutes::isMarked).isPresent()) {
             reconcileTable(plan, ConnectionMarks.TABLE, ConnectionMarks::writeTable, findings);
         }
@@ -360,24 +360,24 @@ public final class TaskNamespace implements Closeable {
     private void reconcileInterfaces(TaskPlan plan, Optional<OutboundRoutes> outbound, Deviations findings) throws IOException {
         try (Netlink route = Netlink.route(namespace)) {
             List<Routes.LinkAddress> existing = Routes.addresses(route);
-            boolean mends = false;
+            boolean needsRepair = false;
             boolean isComplete = true;
             for (Map.Entry<String, List<Cidr>> device : addressesByInterface(plan, outbound).entrySet()) {
                 Optional<Links.Link> link = Links.find(route, device.getKey());
                 Optional<String> wrong = link.flatMap(found -> findInterfaceProblem(found, device.getValue(), existing));
                 isComplete &= link.isPresent();
                 if (wrong.isPresent()) {
-                    mends |= findings.report(
+                    needsRepair |= findings.report(
                             plan.owner(), "interface " + device.getKey(), wrong.get(), describeDesiredInterface(device.getValue()));
                 }
             }
-            if (mends && isComplete) {
+            if (needsRepair && isComplete) {
                 Optional<Ipv6Alias> alias = outbound.flatMap(OutboundRoutes::alias);
                 if (alias.isPresent()) {
                     enableIpv6(alias.get());
                 }
                 configureAddressesAndRoutes(route, plan, outbound);
-                entries.clear();
+                entryNodes.clear();
                 addedSubnets.clear();
             }
         }
@@ -393,8 +393,8 @@ public final class TaskNamespace implements Closeable {
         }
         return addresses.stream()
                 .filter(address -> existing.stream()
-                        .noneMatch(each ->
-                                each.link() == link.index() && each.address().equals(address.address())))
+                        .noneMatch(assigned ->
+                                assigned.link() == link.index() && assigned.address().equals(address.address())))
                 .map(address -> "without address " + address)
                 .findFirst();
     }
@@ -404,7 +404,7 @@ public final class TaskNamespace implements Closeable {
         plan.endpoints().forEach(endpoint -> devices.put(endpoint.device(), endpoint.addresses()));
         plan.gatewayAddress().ifPresent(address -> devices.put(plan.gatewayDevice(), List.of(address)));
         outbound.flatMap(OutboundRoutes::alias)
-                .ifPresent(alias -> devices.put("lo", List.of(new Cidr(alias.address(), HOST_PREFIX))));
+                .ifPresent(alias -> devices.put("lo", List.of(new Cidr(alias.address(), IPV6_HOST_PREFIX_LENGTH))));
         return devices;
     }
 
@@ -413,10 +413,10 @@ public final class TaskNamespace implements Closeable {
     ///
     /// @param desired ingress addresses of all nodes. Addresses of other endpoints are harmless
     public void reconcileReplyRoutes(Set<InetAddress> desired) throws IOException {
-        Set<InetAddress> removed = new HashSet<>(entries);
+        Set<InetAddress> removed = new HashSet<>(entryNodes);
         removed.removeAll(desired);
         Set<InetAddress> added = new HashSet<>(desired);
-        added.removeAll(entries);
+        added.removeAll(entryNodes);
         if (removed.isEmpty() && added.isEmpty()) {
             return;
         }
@@ -430,8 +430,8 @@ public final class TaskNamespace implements Closeable {
                 route.send(Routes.removeMarkRule(false, markOf(entry), markOf(entry)));
             }
         }
-        entries.addAll(added);
-        entries.removeAll(removed);
+        entryNodes.addAll(added);
+        entryNodes.removeAll(removed);
     }
 
     /// Adds routes to the IPv4 subnets of an endpoint's network. Safe to repeat.

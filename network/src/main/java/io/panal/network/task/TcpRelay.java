@@ -13,7 +13,7 @@ import java.util.Optional;
 /// Accepts TCP connections in a namespace, and relays their bytes to another address there.
 public final class TcpRelay {
     /// For all ports and tasks together, and larger than other budgets, because it limits the services' own clients.
-    private static final Budget CLIENTS = Budget.ofMemory("relayed connections", 4, Acceptor.RELAY_BYTES);
+    private static final Budget CONNECTION_BUDGET = Budget.ofMemory("relayed connections", 4, Acceptor.RELAY_BYTES);
 
     private TcpRelay() {}
 
@@ -25,7 +25,7 @@ public final class TcpRelay {
 
     /// @param listening bound in `namespace`; the result closes it
     public static Acceptor start(ServerSocketChannel listening, NetworkNamespace namespace, TargetSelector target) {
-        return Acceptor.start(listening, CLIENTS, (client, share) -> {
+        return Acceptor.start(listening, CONNECTION_BUDGET, (client, share) -> {
             // Only this process can notice that the client's host has failed.
             client.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
             Optional<InetSocketAddress> to = target.select(client);

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 /// Only descriptors and containers hold the namespaces, so a killed daemon leaves no mount behind.
 public final class TrialNetworks implements Closeable {
     private static final int MTU = 1500;
-    private static final int PREFIX = 24;
-    private static final int NUMBER_MAX = 250;
+    private static final int SUBNET_PREFIX_LENGTH = 24;
+    private static final int SERVICES_OR_NETWORKS_MAX = 250;
 
     private final List<Assignment> services;
     private final List<Id<Network>> networks;
@@ -40,8 +40,8 @@ public final class TrialNetworks implements Closeable {
     ///
     /// @return its path
     public Path attach(Assignment service) throws IOException {
-        if (Math.max(services.size(), networks.size()) > NUMBER_MAX) {
-            throw new IOException("a trial has room for %d services and networks".formatted(NUMBER_MAX));
+        if (Math.max(services.size(), networks.size()) > SERVICES_OR_NETWORKS_MAX) {
+            throw new IOException("a trial has room for %d services and networks".formatted(SERVICES_OR_NETWORKS_MAX));
         }
         OpenDescriptor bridges = namespaces.isEmpty() ? createNamespace() : namespaces.getFirst();
         OpenDescriptor created = createNamespace();
@@ -62,7 +62,7 @@ public final class TrialNetworks implements Closeable {
                         Links.vethPair(port, Links.require(outside, bridge).index(), MTU, link, created),
                         Links.up(port));
                 int index = Links.require(inside, link.name()).index();
-                inside.send(Routes.addAddress(index, address, PREFIX), Links.up(index));
+                inside.send(Routes.addAddress(index, address, SUBNET_PREFIX_LENGTH), Links.up(index));
             }
         }
         return toNamespace(created).path();

@@ -35,7 +35,7 @@ class BridgeRepairTest {
             List.of(Cidr.of("10.20.0.1/24"), Cidr.of("fd00:20::1/64")),
             1400,
             BridgeNetwork.Traffic.DEFAULT);
-    private static final Set<String> ALL = Set.of(
+    private static final Set<String> EXPECTED_RESPONSES = Set.of(
             "name web 10.20.0.3",
             "ipv6 web fd00:20:0:0:0:0:0:3",
             "port web " + Hosts.CLIENT,
@@ -63,26 +63,26 @@ class BridgeRepairTest {
         reports.close();
     }
 
-    private NetworkNamespace attach(String id, int last, List<TaskNetwork.HostPort> ports) throws IOException {
+    private NetworkNamespace attach(String id, int lastOctet, List<TaskNetwork.HostPort> ports) throws IOException {
         var attachment = new TaskNetwork.Attachment(
-                APP.id(), "10.20.0." + last + "/24", List.of(), List.of("fd00:20::" + last + "/64"));
+                APP.id(), "10.20.0." + lastOctet + "/24", List.of(), List.of("fd00:20::" + lastOctet + "/64"));
         var desired = new TaskNetwork("run-" + id, id, List.of(attachment), ports, false, TaskNetwork.Names.NONE);
         return new NetworkNamespace(dataplane.attach(desired).namespace());
     }
 
     /// The answers to all kinds of requests to the container.
     private Set<String> probeAllPaths() {
-        Set<String> heard = new TreeSet<>();
+        Set<String> responses = new TreeSet<>();
         try {
-            heard.add("name " + hosts.fetch(client, "10.20.0.2", 80));
-            heard.add("ipv6 " + hosts.fetch(client, "fd00:20::2", 80));
-            heard.add("port " + hosts.fetch(Hosts.client(), Hosts.address(1), 8001));
-            heard.add("local " + hosts.fetch(Hosts.host(1), "127.0.0.1", 8001));
-            heard.add(hosts.fetch(client, Hosts.CLIENT, 80));
+            responses.add("name " + hosts.fetch(client, "10.20.0.2", 80));
+            responses.add("ipv6 " + hosts.fetch(client, "fd00:20::2", 80));
+            responses.add("port " + hosts.fetch(Hosts.client(), Hosts.address(1), 8001));
+            responses.add("local " + hosts.fetch(Hosts.host(1), "127.0.0.1", 8001));
+            responses.add(hosts.fetch(client, Hosts.CLIENT, 80));
         } catch (IOException broken) {
-            heard.add(broken.toString());
+            responses.add(broken.toString());
         }
-        return heard;
+        return responses;
     }
 
     @ParameterizedTest(name = "{0}")
@@ -104,10 +104,10 @@ class BridgeRepairTest {
             sysctl -qw net.ipv4.conf.br-app.forwarding=0      | br-app.forwarding
             """)
     void repairsABridgeNetworkThatAnotherProgramChanged(String command, String reported) {
-        assertThat(probeAllPaths()).isEqualTo(ALL);
+        assertThat(probeAllPaths()).isEqualTo(EXPECTED_RESPONSES);
         reports.clear();
         Hosts.runOn(1, command.split(" "));
-        reports.awaitRepair(reported, ALL, this::probeAllPaths);
+        reports.awaitRepair(reported, EXPECTED_RESPONSES, this::probeAllPaths);
     }
 
     @Test
@@ -121,7 +121,7 @@ class BridgeRepairTest {
 
         dataplane.examine(true);
 
-        assertThat(probeAllPaths()).isEqualTo(ALL);
+        assertThat(probeAllPaths()).isEqualTo(EXPECTED_RESPONSES);
         assertThat(dataplane.problems()).isEmpty();
     }
 
@@ -131,7 +131,7 @@ class BridgeRepairTest {
         String response = Hosts.sendRequest(held);
         reports.clear();
         Hosts.runOn(1, "ip", "link", "del", "br-app");
-        reports.awaitRepair("interface br-app", ALL, this::probeAllPaths);
+        reports.awaitRepair("interface br-app", EXPECTED_RESPONSES, this::probeAllPaths);
         assertThat(Hosts.sendRequest(held)).isEqualTo(response);
     }
 
@@ -156,7 +156,7 @@ class BridgeRepairTest {
         assertThat(dataplane.examine(false)).isEqualTo(reported);
         assertThat(dataplane.examine(true)).containsAll(reported);
         assertThat(dataplane.examine(false)).isEmpty();
-        assertThat(probeAllPaths()).isEqualTo(ALL);
+        assertThat(probeAllPaths()).isEqualTo(EXPECTED_RESPONSES);
         dataplane.close();
         dataplane = hosts.dataplane(1, RepairReports.frequentChecks());
         dataplane.hostNetworks().reconcileBridges(List.of(APP));
@@ -171,7 +171,7 @@ class BridgeRepairTest {
         reports.clear();
         Hosts.runOn(1, "ip", "link", "add", "br-side", "type", "bridge");
         Hosts.runOn(1, "ip", "link", "set", "br-app", "down");
-        reports.awaitRepair("interface br-app", ALL, this::probeAllPaths);
+        reports.awaitRepair("interface br-app", EXPECTED_RESPONSES, this::probeAllPaths);
         assertThat(Hosts.runOn(1, "ip", "-o", "addr", "show", "br-side")).doesNotContain("10.21.0.1");
         Hosts.runOn(1, "ip", "link", "del", "br-side");
     }

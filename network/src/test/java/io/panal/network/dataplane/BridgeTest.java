@@ -72,8 +72,8 @@ class BridgeTest {
         return new BridgeNetwork(name + "-id", name, "br-" + name, List.of(Cidr.of(gateway)), 0, traffic);
     }
 
-    private static TaskNetwork.Attachment attachmentTo(BridgeNetwork bridge, int last, String... names) {
-        String address = bridge.gateways().getFirst().toString().replace(".1/", "." + last + "/");
+    private static TaskNetwork.Attachment attachmentTo(BridgeNetwork bridge, int lastOctet, String... names) {
+        String address = bridge.gateways().getFirst().toString().replace(".1/", "." + lastOctet + "/");
         return new TaskNetwork.Attachment(bridge.id(), address, List.of(names));
     }
 

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Test;
 /// Conntrack entries of a published port: a former one whose backend has disappeared, and its successor.
 @RequiresRoot
 class DeadConnectionsTest {
-    private static final String GONE = "10.9.0.2";
-    private static final String NEXT = "10.9.0.3";
-    private static final int PUBLISHED = 8080;
-    private static final int OWN_PORT = 40_001;
+    private static final String REMOVED_BACKEND = "10.9.0.2";
+    private static final String NEW_BACKEND = "10.9.0.3";
+    private static final int PUBLISHED_PORT = 8080;
+    private static final int CLIENT_PORT = 40_001;
 
     private Hosts hosts;
     private Netlink netlink;
@@ -29,7 +29,7 @@ class DeadConnectionsTest {
     void startHost() throws IOException {
         hosts = new Hosts(1);
         netlink = Netlink.netfilter(Hosts.host(1));
-        for (String address : List.of(GONE, NEXT)) {
+        for (String address : List.of(REMOVED_BACKEND, NEW_BACKEND)) {
             Hosts.runOn(1, "ip", "address", "add", address + "/32", "dev", "lo");
         }
         hosts.serve(Hosts.host(1), "server", 80);
@@ -45,8 +45,8 @@ class DeadConnectionsTest {
 
     private SocketChannel connectThrough(String address) throws IOException {
         Hosts.runOn(1, "nft", "flush chain ip published arriving");
-        Hosts.runOn(1, "nft", "add rule ip published arriving tcp dport %d dnat to %s:80".formatted(PUBLISHED, address));
-        SocketChannel channel = hosts.connect(Hosts.client(), Hosts.address(1), PUBLISHED, OWN_PORT);
+        Hosts.runOn(1, "nft", "add rule ip published arriving tcp dport %d dnat to %s:80".formatted(PUBLISHED_PORT, address));
+        SocketChannel channel = hosts.connect(Hosts.client(), Hosts.address(1), PUBLISHED_PORT, CLIENT_PORT);
         assertThat(Hosts.sendRequest(channel)).isEqualTo("server " + Hosts.CLIENT);
         return channel;
     }
@@ -57,23 +57,23 @@ class DeadConnectionsTest {
 
     @Test
     void deletingAnOldEntryKeepsTheNewConnectionFromTheSamePort() throws IOException {
-        SocketChannel before = connectThrough(GONE);
+        SocketChannel before = connectThrough(REMOVED_BACKEND);
         before.setOption(StandardSocketOptions.SO_LINGER, 0);
         before.close();
-        List<Conntrack.Connection> previous = conntrackEntriesOf(GONE);
+        List<Conntrack.Connection> previous = conntrackEntriesOf(REMOVED_BACKEND);
         assertThat(previous).hasSize(1);
 
-        SocketChannel held = connectThrough(NEXT);
+        SocketChannel held = connectThrough(NEW_BACKEND);
         Conntrack.delete(netlink, previous);
 
-        assertThat(conntrackEntriesOf(NEXT)).hasSize(1);
+        assertThat(conntrackEntriesOf(NEW_BACKEND)).hasSize(1);
         assertThat(Hosts.sendRequest(held)).isEqualTo("server " + Hosts.CLIENT);
     }
 
     @Test
     void deletesEntriesOfAMissingBackend() throws IOException {
-        connectThrough(GONE);
-        Conntrack.delete(netlink, conntrackEntriesOf(GONE));
-        assertThat(conntrackEntriesOf(GONE)).isEmpty();
+        connectThrough(REMOVED_BACKEND);
+        Conntrack.delete(netlink, conntrackEntriesOf(REMOVED_BACKEND));
+        assertThat(conntrackEntriesOf(REMOVED_BACKEND)).isEmpty();
     }
 }

@@ -53,7 +53,7 @@ class EncryptedOverlayTest {
     private static final int UDP = 17;
     private static final int TCP = 6;
     private static final int ESP = 50;
-    private static final Duration WITHIN = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Mode mode;
     private Hosts hosts;
@@ -108,14 +108,14 @@ class EncryptedOverlayTest {
 
     private Dataplane start(int host, OverlayKeys keys) throws IOException {
         Dataplane started = hosts.dataplane(
-                host, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), PeriodicCheck.PAUSE, mode.isByKernel(host)));
+                host, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), PeriodicCheck.DEFAULT_INTERVAL, mode.isByKernel(host)));
         assertThat(started.apply(state(host, keys))).isEmpty();
         return started;
     }
 
     /// Waits until both kernels have agreed; until then the daemons encrypt.
     private void awaitKernels() throws IOException {
-        Instant deadline = Instant.now().plus(WITHIN);
+        Instant deadline = Instant.now().plus(TIMEOUT);
         while (mode == Mode.KERNELS && !(bypassesDaemon(1) && bypassesDaemon(2))) {
             assertThat(Instant.now()).as("both kernels encrypt").isBefore(deadline);
             exchangeDatagrams(1, 10);
@@ -177,7 +177,7 @@ class EncryptedOverlayTest {
         byte[] content = "Pages ".repeat(bytes / 6 + 1).substring(0, bytes).getBytes(StandardCharsets.UTF_8);
         try (DatagramChannel channel = client().enter(() ->
                 DatagramChannel.open(StandardProtocolFamily.INET).connect(new InetSocketAddress("10.0.9.12", 80)))) {
-            channel.socket().setSoTimeout((int) WITHIN.toMillis());
+            channel.socket().setSoTimeout((int) TIMEOUT.toMillis());
             for (int i = 0; i < count; i++) {
                 channel.write(ByteBuffer.wrap(content));
                 DatagramPacket response = new DatagramPacket(new byte[200], 200);
@@ -190,7 +190,7 @@ class EncryptedOverlayTest {
 
     /// Waits for the server, because a task does not repeat a failed neighbour discovery at once.
     private void awaitServer() throws IOException {
-        Instant deadline = Instant.now().plus(WITHIN);
+        Instant deadline = Instant.now().plus(TIMEOUT);
         String response = "";
         while (!response.startsWith("server")) {
             assertThat(Instant.now()).as("the server can be reached").isBefore(deadline);
@@ -203,7 +203,7 @@ class EncryptedOverlayTest {
     }
 
     private void awaitResponse(SocketChannel connection) throws IOException {
-        Instant deadline = Instant.now().plus(WITHIN);
+        Instant deadline = Instant.now().plus(TIMEOUT);
         String response = "";
         while (!response.startsWith("server")) {
             assertThat(Instant.now()).as("an answer on the connection").isBefore(deadline);
@@ -376,7 +376,7 @@ class EncryptedOverlayTest {
                         + " add rule inet loss in udp dport 4790 @th,64,8 2 @th,192,64 0 counter drop");
         second.close();
         second = start(2, keys(1));
-        Instant deadline = Instant.now().plus(WITHIN);
+        Instant deadline = Instant.now().plus(TIMEOUT);
         while (Hosts.runOn(1, "nft", "list", "chain", "inet", "loss", "in").contains("packets 0 ")) {
             assertThat(Instant.now()).as("a handshake was dropped").isBefore(deadline);
         }

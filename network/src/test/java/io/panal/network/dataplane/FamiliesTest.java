@@ -61,8 +61,8 @@ class FamiliesTest {
         return Cidr.formatAddress(Cidr.of("fd00:1::/64").endingWith(InetAddress.ofLiteral(ipv4)));
     }
 
-    private static NetworkState state(int host, String... elsewhere) {
-        List<OverlayNetwork.Peer> peers = Stream.of(elsewhere)
+    private static NetworkState state(int host, String... remoteAddresses) {
+        List<OverlayNetwork.Peer> peers = Stream.of(remoteAddresses)
                 .flatMap(ip -> Stream.of(ip, ipv6(ip)))
                 .map(ip -> new OverlayNetwork.Peer(ip, Hosts.address(3 - host)))
                 .toList();

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Firewalls of other programs on the first of two nodes; the second has the task behind port 8080.
 @RequiresRoot
 class ForeignFirewallsTest {
-    private static final String DROPPING = "table inet own {"
+    private static final String DEFAULT_DROP_RULESET = "table inet own {"
             + " chain i { type filter hook input priority 0; policy drop; icmpv6 type >= 133 accept; };"
             + " chain f { type filter hook forward priority 0; policy drop; }; }";
 
@@ -50,8 +50,8 @@ class ForeignFirewallsTest {
         hosts.close();
     }
 
-    private Dataplane openDataplane(Duration pause) throws IOException {
-        return hosts.dataplane(1, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), pause));
+    private Dataplane openDataplane(Duration checkInterval) throws IOException {
+        return hosts.dataplane(1, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), checkInterval));
     }
 
     private static NetworkState state(int host, String... nodes) {
@@ -143,14 +143,14 @@ class ForeignFirewallsTest {
             DOCKER-USER | iptables -N DOCKER-USER; iptables -A DOCKER-USER -s 192.0.2.1 -j ACCEPT; iptables -A DOCKER-USER -j DROP; iptables -A FORWARD -j DOCKER-USER | iptables -I DOCKER-USER -m comment --comment panal -j ACCEPT
             f | nft 'table inet own { chain f { type filter hook forward priority 0; policy drop; meta nfproto ipv4 drop; }; }' | nft insert rule inet own f accept comment panal
             """)
-    void anExplicitDropOfEverythingWinsAndIsReported(String chain, String firewall, String cure) throws IOException {
+    void anExplicitDropOfEverythingWinsAndIsReported(String chain, String firewall, String remedy) throws IOException {
         startService();
         Hosts.runOn(1, "sh", "-c", firewall);
         openFirewall();
         assertThat(connectsQuickly(Hosts.client(), Hosts.address(1), 8080)).isFalse();
         assertThat(first.problems()).singleElement().asString().contains("chain " + chain + " of", "does not override");
 
-        Hosts.runOn(1, "sh", "-c", cure);
+        Hosts.runOn(1, "sh", "-c", remedy);
         openFirewall();
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8080)).startsWith("web ");
         assertThat(first.problems()).isEmpty();
@@ -207,7 +207,7 @@ class ForeignFirewallsTest {
 
     @Test
     void aNewBridgeNeedsNoFurtherFixAndOtherPacketsStayBlocked() throws IOException {
-        Hosts.runOn(1, "nft", DROPPING);
+        Hosts.runOn(1, "nft", DEFAULT_DROP_RULESET);
         openFirewall();
         var bridge = new BridgeNetwork(
                 "app", "app", "named", List.of(Cidr.of("10.24.0.1/24")), 1500, BridgeNetwork.Traffic.DEFAULT);
@@ -237,7 +237,7 @@ class ForeignFirewallsTest {
 
     @Test
     void theManagerPortIsOpenToNonNodesOnlyBeforeOrdersOrDuringAnInvitation() throws IOException {
-        Hosts.runOn(1, "nft", DROPPING);
+        Hosts.runOn(1, "nft", DEFAULT_DROP_RULESET);
         openFirewall();
         String local = Hosts.address(1);
         for (int port : List.of(2377, 2378, 7946)) {
@@ -318,7 +318,7 @@ class ForeignFirewallsTest {
         first.apply(state(1, Hosts.address(2)));
         second.apply(state(2, Hosts.address(1)));
         second.attach(Hosts.task("box", 2));
-        Hosts.runOn(1, "nft", DROPPING);
+        Hosts.runOn(1, "nft", DEFAULT_DROP_RULESET);
         openFirewall();
         hosts.serve(Hosts.host(1), "daemon", 2378);
         first.listeners().setPort(Purpose.INVITATION, Optional.of(2378));
@@ -359,7 +359,7 @@ class ForeignFirewallsTest {
         first = openDataplane(Duration.ofMillis(20));
         startService();
         openFirewall();
-        Hosts.runOn(1, "nft", "flush ruleset; " + DROPPING);
+        Hosts.runOn(1, "nft", "flush ruleset; " + DEFAULT_DROP_RULESET);
         long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
         while (!connectsQuickly(Hosts.client(), Hosts.address(1), 8080)) {
             assertThat(System.nanoTime()).as("the port answers again").isLessThan(end);

@@ -31,15 +31,15 @@ final class Hosts implements AutoCloseable {
     static final String CLIENT = "192.168.66.200";
     static final String CLIENT6 = "2001:db8:0:0:0:0:0:200";
     /// Contains the process id, so that concurrent test runs do not conflict.
-    private static final String PREFIX = "pdp" + ProcessHandle.current().pid() + "-";
+    private static final String NAMESPACE_PREFIX = "pdp" + ProcessHandle.current().pid() + "-";
 
-    static final String CLIENT_NAMESPACE = PREFIX + "cli";
-    private static final String SWITCH = PREFIX + "sw";
+    static final String CLIENT_NAMESPACE = NAMESPACE_PREFIX + "cli";
+    private static final String SWITCH = NAMESPACE_PREFIX + "sw";
     private static final byte[] LAST_REQUEST = {'b', 'y', 'e'};
     private static final int DEADLINE_MILLIS = 3000;
 
     private final List<String> namespaces = new ArrayList<>();
-    private final List<AutoCloseable> open = new ArrayList<>();
+    private final List<AutoCloseable> closeables = new ArrayList<>();
     private final Path directory;
 
     Hosts(int count) throws IOException {
@@ -48,7 +48,7 @@ final class Hosts implements AutoCloseable {
         run("ip", "-n", SWITCH, "link", "add", "br0", "type", "bridge", "mcast_snooping", "0");
         run("ip", "-n", SWITCH, "link", "set", "br0", "up");
         for (int host = 1; host <= count; host++) {
-            addNamespaceToSwitch(PREFIX + "h" + host, address(host), address6(host));
+            addNamespaceToSwitch(NAMESPACE_PREFIX + "h" + host, address(host), address6(host));
             runOn(host, "sysctl", "-qw", "net.ipv4.ip_forward=0");
         }
         addNamespaceToSwitch(CLIENT_NAMESPACE, CLIENT, CLIENT6);
@@ -68,7 +68,7 @@ final class Hosts implements AutoCloseable {
     }
 
     static NetworkNamespace host(int host) {
-        return new NetworkNamespace(Path.of("/run/netns/" + PREFIX + "h" + host));
+        return new NetworkNamespace(Path.of("/run/netns/" + NAMESPACE_PREFIX + "h" + host));
     }
 
     static NetworkNamespace client() {
@@ -85,7 +85,7 @@ final class Hosts implements AutoCloseable {
     }
 
     Dataplane dataplane(int host, ReplyRouting replyRouting) throws IOException {
-        return dataplane(host, new Dataplane.Tuning(replyRouting, PeriodicCheck.PAUSE));
+        return dataplane(host, new Dataplane.Tuning(replyRouting, PeriodicCheck.DEFAULT_INTERVAL));
     }
 
     Dataplane dataplane(int host, Dataplane.Tuning tuning) throws IOException {
@@ -94,13 +94,13 @@ final class Hosts implements AutoCloseable {
 
     Dataplane dataplane(Dataplane.Environment place, Dataplane.Tuning tuning) throws IOException {
         Dataplane dataplane = Dataplane.open(place, tuning);
-        open.add(dataplane);
+        closeables.add(dataplane);
         return dataplane;
     }
 
     Dataplane dataplane(int host) throws IOException {
         Dataplane dataplane = Dataplane.open(new Dataplane.Environment(runDirectory(host), host(host), resolvConf()));
-        open.add(dataplane);
+        closeables.add(dataplane);
         return dataplane;
     }
 
@@ -116,7 +116,7 @@ final class Hosts implements AutoCloseable {
 
     /// Gives a host a second interface on the same switch, `eth1`.
     static void addSecondInterface(int host) {
-        String name = PREFIX + "h" + host;
+        String name = NAMESPACE_PREFIX + "h" + host;
         run("ip", "link", "add", "more", "netns", SWITCH, "type", "veth", "peer", "name", "eth1", "netns", name);
         run("ip", "-n", SWITCH, "link", "set", "more", "master", "br0", "up");
         run("ip", "-n", name, "link", "set", "eth1", "up");
@@ -127,7 +127,7 @@ final class Hosts implements AutoCloseable {
         run("ip", "-n", SWITCH, "link", "set", "br0", "type", "bridge", "ageing_time", "0");
         TapDevice tap = new NetworkNamespace(Path.of("/run/netns/" + SWITCH)).enter(() -> TapDevice.openHere("wire"));
         run("ip", "-n", SWITCH, "link", "set", "wire", "master", "br0", "up");
-        open.add(tap);
+        closeables.add(tap);
         return tap;
     }
 
@@ -161,7 +161,7 @@ final class Hosts implements AutoCloseable {
     }
 
     static String runOn(int host, String... command) {
-        List<String> all = new ArrayList<>(List.of("ip", "netns", "exec", PREFIX + "h" + host));
+        List<String> all = new ArrayList<>(List.of("ip", "netns", "exec", NAMESPACE_PREFIX + "h" + host));
         all.addAll(List.of(command));
         return run(all.toArray(String[]::new));
     }
@@ -176,8 +176,8 @@ final class Hosts implements AutoCloseable {
         ServerSocketChannel tcp =
                 namespace.enter(() -> ServerSocketChannel.open(family).bind(new InetSocketAddress(port)));
         DatagramChannel udp = namespace.enter(() -> DatagramChannel.open(family).bind(new InetSocketAddress(port)));
-        open.add(tcp);
-        open.add(udp);
+        closeables.add(tcp);
+        closeables.add(udp);
         Thread.ofVirtual().start(() -> {
             while (tcp.isOpen()) {
                 try {
@@ -240,17 +240,17 @@ final class Hosts implements AutoCloseable {
         return connect(from, address, port, 0);
     }
 
-    SocketChannel connect(NetworkNamespace from, String address, int port, int ownPort) throws IOException {
+    SocketChannel connect(NetworkNamespace from, String address, int port, int sourcePort) throws IOException {
         SocketChannel channel = from.enter(() -> {
             SocketChannel opened = SocketChannel.open();
             opened.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            if (ownPort != 0) {
-                opened.bind(new InetSocketAddress(ownPort));
+            if (sourcePort != 0) {
+                opened.bind(new InetSocketAddress(sourcePort));
             }
             opened.socket().connect(new InetSocketAddress(address, port), DEADLINE_MILLIS);
             return opened;
         });
-        open.add(channel);
+        closeables.add(channel);
         return channel;
     }
 
@@ -300,7 +300,7 @@ final class Hosts implements AutoCloseable {
 
     /// Creates a host behind the client, which is its router.
     NetworkNamespace addHostBehindClient(String address) {
-        String name = PREFIX + "in";
+        String name = NAMESPACE_PREFIX + "in";
         createNamespace(name);
         run("ip", "link", "add", "inner", "netns", CLIENT_NAMESPACE, "type", "veth", "peer", "eth0", "netns", name);
         run("ip", "-n", CLIENT_NAMESPACE, "link", "set", "inner", "up");
@@ -315,7 +315,7 @@ final class Hosts implements AutoCloseable {
 
     /// Creates a namespace with the address `<subnet>.2` behind a new interface of a host, which is its router.
     NetworkNamespace addNamespaceBehind(int host, String device, String subnet) {
-        String name = PREFIX + device;
+        String name = NAMESPACE_PREFIX + device;
         createNamespace(name);
         runOn(host, "sh", "-ec", """
                 ip link add $1 up type veth peer eth0 netns $2; ip address add $3.1/24 dev $1
@@ -412,8 +412,8 @@ final class Hosts implements AutoCloseable {
 
     @Override
     public void close() throws Exception {
-        for (AutoCloseable each : open.reversed()) {
-            each.close();
+        for (AutoCloseable resource : closeables.reversed()) {
+            resource.close();
         }
         try {
             Rulesets.requireLoadable(host(1));

@@ -27,11 +27,11 @@ import org.junit.jupiter.api.Test;
 /// IPv6 clients of ports that three hosts publish; the first two hosts have a task each.
 @RequiresRoot
 class Ipv6MeshTest {
-    private static final int COUNT = 3;
+    private static final int HOST_COUNT = 3;
     private static final List<Integer> TASK_HOSTS = List.of(1, 2);
-    private static final String ALIASES = "fd70:616e:616c";
+    private static final String ALIAS_PREFIX = "fd70:616e:616c";
     /// A router advertisement of fe80::1, valid for 30 minutes.
-    private static final String ROUTER = "33330000000102000000000186dd6000000000183afffe800000000000000000000000000001"
+    private static final String ROUTER_ADVERTISEMENT = "33330000000102000000000186dd6000000000183afffe800000000000000000000000000001"
             + "ff0200000000000000000000000000018600321d400007080000000000000000010102000000"
             + "0001";
 
@@ -40,9 +40,9 @@ class Ipv6MeshTest {
 
     @BeforeEach
     void openHosts() throws IOException {
-        hosts = new Hosts(COUNT);
+        hosts = new Hosts(HOST_COUNT);
         dataplanes = new ArrayList<>();
-        for (int host = 1; host <= COUNT; host++) {
+        for (int host = 1; host <= HOST_COUNT; host++) {
             dataplanes.add(hosts.dataplane(host));
         }
     }
@@ -53,7 +53,7 @@ class Ipv6MeshTest {
     }
 
     private void startTasks(StandardProtocolFamily family) throws IOException {
-        for (int host = 1; host <= COUNT; host++) {
+        for (int host = 1; host <= HOST_COUNT; host++) {
             assertThat(dataplaneOf(host).apply(state(host))).isEmpty();
         }
         for (int host : TASK_HOSTS) {
@@ -67,7 +67,7 @@ class Ipv6MeshTest {
     }
 
     private static NetworkState state(int host) {
-        return Hosts.state(host, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.11", "10.0.0.12"));
+        return Hosts.state(host, HOST_COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.11", "10.0.0.12"));
     }
 
     private NetworkNamespace task(int host) {
@@ -77,7 +77,7 @@ class Ipv6MeshTest {
     @Test
     void aPublishedPortWorksOnEveryHostAndShowsTheClientsAddress() throws IOException {
         startTasks(StandardProtocolFamily.INET6);
-        for (int host = 1; host <= COUNT; host++) {
+        for (int host = 1; host <= HOST_COUNT; host++) {
             assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(host), 6))
                     .as("host %d", host)
                     .isEqualTo(Map.of("task1 " + Hosts.CLIENT6, 3, "task2 " + Hosts.CLIENT6, 3));
@@ -92,7 +92,7 @@ class Ipv6MeshTest {
     @Test
     void programsAndTasksOfAHostReachPublishedPorts() throws IOException {
         startTasks(StandardProtocolFamily.INET6);
-        for (int host = 1; host <= COUNT; host++) {
+        for (int host = 1; host <= HOST_COUNT; host++) {
             assertThat(hosts.countResponses(Hosts.host(host), Hosts.address6(host), 4))
                     .isEqualTo(Map.of("task1 " + Hosts.address6(host), 2, "task2 " + Hosts.address6(host), 2));
             assertThat(Hosts.fetchUdp(Hosts.host(host), Hosts.address6(host), 8080))
@@ -105,7 +105,7 @@ class Ipv6MeshTest {
     @Test
     void aServerThatListensOnlyOnIpv4RespondsToIpv6Clients() throws IOException {
         startTasks(StandardProtocolFamily.INET);
-        for (int host = 1; host <= COUNT; host++) {
+        for (int host = 1; host <= HOST_COUNT; host++) {
             assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(host), 4))
                     .isEqualTo(Map.of("task1 10.0.0.11", 2, "task2 10.0.0.12", 2));
         }
@@ -121,7 +121,7 @@ class Ipv6MeshTest {
 
     private String fetchThroughRelay(String address) {
         try {
-            return hosts.fetch(task(1), ALIASES + ":1:50:0:" + address, 65_535);
+            return hosts.fetch(task(1), ALIAS_PREFIX + ":1:50:0:" + address, 65_535);
         } catch (IOException ended) {
             return "closed";
         }
@@ -140,11 +140,11 @@ class Ipv6MeshTest {
     @Test
     void endsAConnectionToADeadBackendAtOnce() throws IOException {
         startTasks(StandardProtocolFamily.INET6);
-        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.11")));
+        dataplaneOf(3).apply(Hosts.state(3, HOST_COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.11")));
         SocketChannel held = hosts.connect(Hosts.client(), Hosts.address6(3), 8080);
         assertThat(Hosts.sendRequest(held)).isEqualTo("task1 " + Hosts.CLIENT6);
         dataplaneOf(1).detach("task1");
-        dataplaneOf(3).apply(Hosts.state(3, COUNT, List.of(2), Hosts.publishedPorts("10.0.0.12")));
+        dataplaneOf(3).apply(Hosts.state(3, HOST_COUNT, List.of(2), Hosts.publishedPorts("10.0.0.12")));
         assertThatThrownBy(() -> Hosts.sendRequest(held))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("reset");
@@ -154,23 +154,23 @@ class Ipv6MeshTest {
     @Test
     void tasksAreReachableOnlyThroughPublishedPorts() throws IOException {
         startTasks(StandardProtocolFamily.INET6);
-        Hosts.run("ip", "-n", Hosts.CLIENT_NAMESPACE, "route", "add", ALIASES + "::/96", "via", Hosts.address6(1));
-        assertThatThrownBy(() -> hosts.connect(Hosts.client(), ALIASES + "::a00:b", 80))
+        Hosts.run("ip", "-n", Hosts.CLIENT_NAMESPACE, "route", "add", ALIAS_PREFIX + "::/96", "via", Hosts.address6(1));
+        assertThatThrownBy(() -> hosts.connect(Hosts.client(), ALIAS_PREFIX + "::a00:b", 80))
                 .isInstanceOf(IOException.class);
     }
 
     /// Existing tasks get their aliases as soon as the host has IPv6.
     @Test
     void publishedPortsWorkWithAndWithoutIpv6OnTheHosts() throws IOException {
-        for (int host = 1; host <= COUNT; host++) {
+        for (int host = 1; host <= HOST_COUNT; host++) {
             Hosts.runOn(host, "sysctl", "-qw", "net.ipv6.conf.default.disable_ipv6=1");
         }
         startTasks(StandardProtocolFamily.INET6);
-        assertThat(Hosts.runOn(1, "ip", "-6", "address")).doesNotContain(ALIASES);
+        assertThat(Hosts.runOn(1, "ip", "-6", "address")).doesNotContain(ALIAS_PREFIX);
         assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(3), 2))
                 .isEqualTo(Map.of("task1 " + Hosts.address(3), 1, "task2 " + Hosts.address(3), 1));
 
-        for (int host = 1; host <= COUNT; host++) {
+        for (int host = 1; host <= HOST_COUNT; host++) {
             Hosts.runOn(host, "sysctl", "-qw", "net.ipv6.conf.default.disable_ipv6=0");
             dataplaneOf(host).close();
             assertThat(hosts.dataplane(host).apply(state(host))).isEmpty();
@@ -191,7 +191,7 @@ class Ipv6MeshTest {
                 .isEqualTo(Map.of("task1 " + Hosts.CLIENT, 1, "task2 " + Hosts.CLIENT, 1));
 
         // The periodic check finds this change, the next orders find the others.
-        for (int host = 1; host <= COUNT; host++) {
+        for (int host = 1; host <= HOST_COUNT; host++) {
             Hosts.runOn(host, "ip", "link", "set", "eth0", "mtu", "1330");
             dataplaneOf(host).examine(true);
         }
@@ -204,7 +204,7 @@ class Ipv6MeshTest {
     }
 
     private void setMtu(int bytes) throws IOException {
-        for (int host = 1; host <= COUNT; host++) {
+        for (int host = 1; host <= HOST_COUNT; host++) {
             Hosts.runOn(host, "ip", "link", "set", "eth0", "mtu", String.valueOf(bytes));
             assertThat(dataplaneOf(host).apply(state(host))).isEmpty();
         }
@@ -213,7 +213,7 @@ class Ipv6MeshTest {
     @Test
     void aHostKeepsItsDefaultRouteWhenItStartsToForwardIpv6() throws IOException {
         TapDevice tap = hosts.openCaptureTap();
-        byte[] frame = HexFormat.of().parseHex(ROUTER);
+        byte[] frame = HexFormat.of().parseHex(ROUTER_ADVERTISEMENT);
         try (Arena arena = Arena.ofConfined()) {
             tap.write(arena.allocateFrom(ValueLayout.JAVA_BYTE, frame), frame.length);
         }
@@ -238,7 +238,7 @@ class Ipv6MeshTest {
                 .isEqualTo("0\n1\n");
         assertThat(Hosts.runOn(3, "ip", "-6", "route"))
                 .contains("default via fe80::1")
-                .doesNotContain(ALIASES);
+                .doesNotContain(ALIAS_PREFIX);
         dataplaneOf(3).hostNetworks().reconcileBridges(List.of());
         dataplaneOf(3).clear();
         assertThat(Hosts.runOn(3, "nft", "list", "ruleset")).isBlank();

@@ -18,18 +18,18 @@ import org.junit.jupiter.api.Test;
 /// notifications or long polling.
 @RequiresRoot
 class LostHostTest {
-    private static final int PUBLISHED = 8080;
+    private static final int PUBLISHED_PORT = 8080;
 
     private Hosts hosts;
-    private Dataplane entry;
+    private Dataplane entryDataplane;
 
     @BeforeEach
     void startHosts() throws IOException {
         hosts = new Hosts(2);
         Dataplane lost = hosts.dataplane(1);
-        entry = hosts.dataplane(2);
+        entryDataplane = hosts.dataplane(2);
         assertThat(lost.apply(state(1, List.of(1)))).isEmpty();
-        assertThat(entry.apply(state(2, List.of(1)))).isEmpty();
+        assertThat(entryDataplane.apply(state(2, List.of(1)))).isEmpty();
         Sandbox sandbox = lost.attach(Hosts.task("task", 1));
         hosts.serve(new NetworkNamespace(sandbox.namespace()), "task", 80);
     }
@@ -42,11 +42,11 @@ class LostHostTest {
     /// @param taskHosts hosts with a task; the published port leads to them
     private static NetworkState state(int host, List<Integer> taskHosts) {
         List<String> backends = taskHosts.stream().map(Hosts::taskAddress).toList();
-        return Hosts.state(host, 2, taskHosts, List.of(new OverlayNetwork.Published("tcp", PUBLISHED, 80, backends)));
+        return Hosts.state(host, 2, taskHosts, List.of(new OverlayNetwork.Published("tcp", PUBLISHED_PORT, 80, backends)));
     }
 
     private SocketChannel openIdleConnection(NetworkNamespace from, String address) throws IOException {
-        SocketChannel channel = hosts.connect(from, address, PUBLISHED);
+        SocketChannel channel = hosts.connect(from, address, PUBLISHED_PORT);
         assertThat(Hosts.sendRequest(channel)).startsWith("task ");
         return channel;
     }
@@ -56,7 +56,7 @@ class LostHostTest {
     }
 
     private void removeTheTask() throws IOException {
-        entry.apply(state(2, List.of()));
+        entryDataplane.apply(state(2, List.of()));
     }
 
     @Test
@@ -98,7 +98,7 @@ class LostHostTest {
     void endsConnectionsOfContainersOnTheEntryHost() throws IOException {
         TaskNetwork outside = new TaskNetwork("inside", "inside", List.of(), List.of(), true, TaskNetwork.Names.NONE);
         SocketChannel contained =
-                openIdleConnection(new NetworkNamespace(entry.attach(outside).namespace()), Hosts.address(2));
+                openIdleConnection(new NetworkNamespace(entryDataplane.attach(outside).namespace()), Hosts.address(2));
         cutPower();
         removeTheTask();
         assertThat(Hosts.read(contained)).isEqualTo("ended");
@@ -108,19 +108,19 @@ class LostHostTest {
     void endsConnectionsWhenAnotherTaskReplacesTheLostOne() throws IOException {
         SocketChannel outside = openIdleConnection(Hosts.client(), Hosts.address(2));
         cutPower();
-        Sandbox next = entry.attach(Hosts.task("next", 2));
+        Sandbox next = entryDataplane.attach(Hosts.task("next", 2));
         hosts.serve(new NetworkNamespace(next.namespace()), "next", 80);
-        entry.apply(state(2, List.of(2)));
+        entryDataplane.apply(state(2, List.of(2)));
         assertThat(Hosts.read(outside)).isEqualTo("ended");
-        assertThat(hosts.fetch(Hosts.client(), Hosts.address(2), PUBLISHED)).isEqualTo("next " + Hosts.CLIENT);
+        assertThat(hosts.fetch(Hosts.client(), Hosts.address(2), PUBLISHED_PORT)).isEqualTo("next " + Hosts.CLIENT);
     }
 
     @Test
     void endsConnectionsToATaskThatDisappearedWithoutARunningDaemon() throws IOException {
         SocketChannel outside = openIdleConnection(Hosts.client(), Hosts.address(2));
-        entry.close();
+        entryDataplane.close();
         cutPower();
-        entry = hosts.dataplane(2);
+        entryDataplane = hosts.dataplane(2);
         removeTheTask();
         assertThat(Hosts.read(outside)).isEqualTo("ended");
     }

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NameTableTest {
-    private static final List<String> ON_IT = List.of("sixnetwork");
-    private static final String ZEROS = "0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.1.0.0.0.0.0.d.f.ip6.arpa";
+    private static final List<String> CLIENT_NETWORKS = List.of("sixnetwork");
+    private static final String REVERSE_ZONE = "0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.1.0.0.0.0.0.d.f.ip6.arpa";
 
     private final NameTable table = NameTable.EMPTY.next(
             List.of(Hosts.overlay(
@@ -41,16 +41,16 @@ class NameTableTest {
 
     @Test
     void findsNamesOfIpv6Addresses() {
-        assertThat(table.nameOf("2.0.1.0.0.0.a.0." + ZEROS, ON_IT)).contains("web.six");
-        assertThat(table.nameOf("3.0.1.0.0.0.a.0." + ZEROS, ON_IT)).contains("web.1.x.six");
-        assertThat(table.nameOf("4.0.1.0.0.0.a.0." + ZEROS, ON_IT)).isEmpty();
+        assertThat(table.nameOf("2.0.1.0.0.0.a.0." + REVERSE_ZONE, CLIENT_NETWORKS)).contains("web.six");
+        assertThat(table.nameOf("3.0.1.0.0.0.a.0." + REVERSE_ZONE, CLIENT_NETWORKS)).contains("web.1.x.six");
+        assertThat(table.nameOf("4.0.1.0.0.0.a.0." + REVERSE_ZONE, CLIENT_NETWORKS)).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"ip6.arpa", ".ip6.arpa", "1.2.ip6.arpa", "x.0.1.0.0.0.a.0." + ZEROS, "256.1.0.10.in-addr.arpa"})
+            strings = {"ip6.arpa", ".ip6.arpa", "1.2.ip6.arpa", "x.0.1.0.0.0.a.0." + REVERSE_ZONE, "256.1.0.10.in-addr.arpa"})
     void ignoresInvalidReverseNames(String reverse) {
-        assertThat(table.nameOf(reverse, ON_IT)).isEmpty();
+        assertThat(table.nameOf(reverse, CLIENT_NETWORKS)).isEmpty();
     }
 
     /// Compares a table that is updated step by step with a new one, for random changes of services.
@@ -101,24 +101,24 @@ class NameTableTest {
     }
 
     private static Map<String, Object> resolveAll(NameTable table) {
-        Map<String, Object> answers = new TreeMap<>();
+        Map<String, Object> results = new TreeMap<>();
         for (int number = 0; number < 20; number++) {
             for (String name :
                     List.of("s" + number, "tasks.s" + number + ".six", "shared" + number, "t" + number + 0)) {
-                answers.put(name, table.addresses(name, ON_IT, Optional.of("")).map(Set::copyOf));
+                results.put(name, table.addresses(name, CLIENT_NETWORKS, Optional.of("")).map(Set::copyOf));
             }
-            answers.put("vip" + number, table.nameOf(number + ".0.0.10.in-addr.arpa", ON_IT));
-            answers.put("task" + number, table.nameOf("0." + number + ".1.10.in-addr.arpa", ON_IT));
+            results.put("vip" + number, table.nameOf(number + ".0.0.10.in-addr.arpa", CLIENT_NETWORKS));
+            results.put("task" + number, table.nameOf("0." + number + ".1.10.in-addr.arpa", CLIENT_NETWORKS));
         }
-        return answers;
+        return results;
     }
 
-    private static OverlayNetwork.Service deployersService(String name, int number, boolean ownsNetwork, String... chosen) {
-        List<String> names = new ArrayList<>(List.of(chosen));
+    private static OverlayNetwork.Service deployersService(String name, int number, boolean ownsNetwork, String... aliases) {
+        List<String> names = new ArrayList<>(List.of(aliases));
         names.addFirst(name + ".1.x");
         return new OverlayNetwork.Service(
                 name,
-                List.of(chosen),
+                List.of(aliases),
                 List.of(),
                 List.of(new OverlayNetwork.Backend("10.0.0." + number, names)),
                 Optional.of(new NameScope(name.substring(0, name.indexOf('_')), ownsNetwork)),
@@ -173,8 +173,8 @@ class NameTableTest {
         var previous = Codec.JSON.read("{}".getBytes(StandardCharsets.UTF_8), TaskNetwork.Names.class);
         var present = Codec.BINARY.read(Codec.BINARY.write(TaskNetwork.Names.NONE), TaskNetwork.Names.class);
 
-        assertThat(names.addresses("db", ON_IT, previous.stack())).isPresent();
-        assertThat(names.addresses("db", ON_IT, present.stack())).isEmpty();
+        assertThat(names.addresses("db", CLIENT_NETWORKS, previous.stack())).isPresent();
+        assertThat(names.addresses("db", CLIENT_NETWORKS, present.stack())).isEmpty();
     }
 
     @ParameterizedTest(name = "stack {0} asks for {1}")
@@ -196,6 +196,6 @@ class NameTableTest {
                 List.of("db-1"));
         NameTable names = NameTable.EMPTY.next(List.of(overlay(List.of(stopped))), List.of(), List.of());
 
-        assertThat(names.isReserved(name, ON_IT, Optional.of(stack))).isEqualTo(isReserved);
+        assertThat(names.isReserved(name, CLIENT_NETWORKS, Optional.of(stack))).isEqualTo(isReserved);
     }
 }

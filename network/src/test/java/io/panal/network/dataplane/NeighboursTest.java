@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 @RequiresRoot
 class NeighboursTest {
     /// Sends frames from a raw socket, and prints the names of those that arrive before the last, honest one.
-    private static final String FRAMES = """
+    private static final String SPOOFING_SCRIPT = """
             import ctypes, os, socket, struct, sys
             sender, out, receiver, into, own, to, prefix = sys.argv[1:]
             def raw(namespace, device):
@@ -67,18 +67,18 @@ class NeighboursTest {
                     print(name, end=' ')
             """;
 
-    private static final String HONEST = "own-arp own6 own4 ";
-    private static final String ALIASES = "fd70:616e:616c::";
+    private static final String LEGITIMATE_FRAMES = "own-arp own6 own4 ";
+    private static final String ALIAS_PREFIX = "fd70:616e:616c::";
 
-    private final List<Dataplane> planes = new ArrayList<>();
+    private final List<Dataplane> dataplanes = new ArrayList<>();
     private Hosts hosts;
 
     @BeforeEach
     void startHosts() throws IOException {
         hosts = new Hosts(2);
         for (int host = 1; host <= 2; host++) {
-            planes.add(open(host));
-            assertThat(planes.getLast().apply(state(host, 80))).isEmpty();
+            dataplanes.add(open(host));
+            assertThat(dataplanes.getLast().apply(state(host, 80))).isEmpty();
         }
     }
 
@@ -129,12 +129,12 @@ class NeighboursTest {
     }
 
     private static List<OverlayNetwork.Subnet> subnets(String... all) {
-        return Stream.of(all).map(each -> new OverlayNetwork.Subnet(each, "")).toList();
+        return Stream.of(all).map(cidr -> new OverlayNetwork.Subnet(cidr, "")).toList();
     }
 
     private static List<OverlayNetwork.Peer> peers(int host, String... all) {
         return Stream.of(all)
-                .map(each -> new OverlayNetwork.Peer(each, Hosts.address(host)))
+                .map(address -> new OverlayNetwork.Peer(address, Hosts.address(host)))
                 .toList();
     }
 
@@ -153,16 +153,16 @@ class NeighboursTest {
                 "app", "10.0.1." + task + "/24", List.of(), List.of("fd00:1::a00:1%02x/64".formatted(task)));
     }
 
-    private Sandbox attach(int task, boolean leadsOut, TaskNetwork.Attachment... networks) throws IOException {
-        Dataplane plane = planes.get(task / 20);
+    private Sandbox attach(int task, boolean hasGateway, TaskNetwork.Attachment... networks) throws IOException {
+        Dataplane plane = dataplanes.get(task / 20);
         Sandbox sandbox = plane.attach(
-                new TaskNetwork("task" + task, "name", List.of(networks), List.of(), leadsOut, TaskNetwork.Names.NONE));
+                new TaskNetwork("task" + task, "name", List.of(networks), List.of(), hasGateway, TaskNetwork.Names.NONE));
         plane.configureTaskFilters("task" + task, "web", false);
         return sandbox;
     }
 
     private NetworkNamespace task(int task) {
-        return new NetworkNamespace(planes.get(task / 20).namespace("task" + task));
+        return new NetworkNamespace(dataplanes.get(task / 20).namespace("task" + task));
     }
 
     private static String runIn(Path namespace, String script) {
@@ -182,7 +182,7 @@ class NeighboursTest {
         return Hosts.run(
                 "python3",
                 "-c",
-                FRAMES,
+                SPOOFING_SCRIPT,
                 task(task).path().toString(),
                 way[0],
                 receiver.path().toString(),
@@ -201,9 +201,9 @@ class NeighboursTest {
         hosts.serve(task(11), "web", 80);
         hosts.serve(task(11), "admin", 81);
         SocketChannel held = hosts.connect(Hosts.host(2), "127.0.0.1", 8080);
-        assertThat(hosts.fetch(Hosts.host(2), ALIASES + "a00:b", 80)).startsWith("web");
+        assertThat(hosts.fetch(Hosts.host(2), ALIAS_PREFIX + "a00:b", 80)).startsWith("web");
         assertUnreachable(Hosts.host(2), "10.0.0.11", 81);
-        assertUnreachable(Hosts.host(1), ALIASES + "a00:b", 81);
+        assertUnreachable(Hosts.host(1), ALIAS_PREFIX + "a00:b", 81);
 
         runIn(
                 task(11).path(),
@@ -212,7 +212,7 @@ class NeighboursTest {
         for (int task : List.of(12, 13, 21)) {
             assertUnreachable(task(task), "10.0.0.11", 80);
             assertUnreachable(task(task), "10.0.0.5", 80);
-            assertUnreachable(task(task), ALIASES + "a00:b", 80);
+            assertUnreachable(task(task), ALIAS_PREFIX + "a00:b", 80);
         }
         // What a raw socket can do as well: choose the frame's receiver, the task itself or its node.
         for (int task : List.of(12, 21)) {
@@ -220,9 +220,9 @@ class NeighboursTest {
                 runIn(
                         task(task).path(),
                         "for to in 10.0.0.11 %sa00:b; do ip route replace $to dev eth0; ip neigh replace $to lladdr %s dev eth0; done"
-                                .formatted(ALIASES, mac));
+                                .formatted(ALIAS_PREFIX, mac));
                 assertUnreachable(task(task), "10.0.0.11", 80);
-                assertUnreachable(task(task), ALIASES + "a00:b", 80);
+                assertUnreachable(task(task), ALIAS_PREFIX + "a00:b", 80);
             }
         }
         for (int task : List.of(12, 13)) {
@@ -234,7 +234,7 @@ class NeighboursTest {
         assertThat(runIn(task(11).path(), "nft list table inet seen")).contains("packets 0 ");
 
         hosts.serve(task(12), "stopping", 80);
-        planes.getFirst().apply(state(1, 81));
+        dataplanes.getFirst().apply(state(1, 81));
         assertThat(hosts.fetch(Hosts.host(2), "10.0.0.11", 81)).startsWith("admin");
         assertUnreachable(Hosts.host(2), "10.0.0.11", 80);
         assertThat(Hosts.sendRequest(held)).startsWith("web");
@@ -250,23 +250,23 @@ class NeighboursTest {
         assertFiltered(gateway);
 
         removeFilters();
-        RoutingMeshTest.await(() -> planes.getFirst().examine(false).isEmpty());
+        RoutingMeshTest.await(() -> dataplanes.getFirst().examine(false).isEmpty());
         assertFiltered(gateway);
 
-        planes.getFirst().close();
+        dataplanes.getFirst().close();
         removeFilters();
         String all = spoofOnApp();
-        assertThat(all).isEqualTo("mac ip4 vlan ip6 arp arp-mac ndp ndp-options router " + HONEST);
+        assertThat(all).isEqualTo("mac ip4 vlan ip6 arp arp-mac ndp ndp-options router " + LEGITIMATE_FRAMES);
         SocketChannel held = hosts.connect(Hosts.host(2), "10.0.0.11", 80);
-        planes.set(0, open(1));
-        planes.getFirst().configureTaskFilters("task11", "web", false);
-        assertThat(planes.getFirst().apply(state(1, 80))).isEmpty();
+        dataplanes.set(0, open(1));
+        dataplanes.getFirst().configureTaskFilters("task11", "web", false);
+        assertThat(dataplanes.getFirst().apply(state(1, 80))).isEmpty();
         assertFiltered(gateway);
         assertThat(Hosts.sendRequest(held)).startsWith("web");
 
-        planes.getFirst().configureTaskFilters("task11", "web", true);
+        dataplanes.getFirst().configureTaskFilters("task11", "web", true);
         assertThat(spoofOnApp()).isEqualTo(all);
-        assertThat(spoofOnIngress()).isEqualTo(HONEST);
+        assertThat(spoofOnIngress()).isEqualTo(LEGITIMATE_FRAMES);
     }
 
     private void removeFilters() throws IOException {
@@ -282,15 +282,15 @@ class NeighboursTest {
     }
 
     private String spoofOnIngress() {
-        return sendSpoofedFrames(11, Hosts.host(1), "eth0", HostTable.INGRESS, "10.0.0.11", "10.0.0.2", ALIASES);
+        return sendSpoofedFrames(11, Hosts.host(1), "eth0", HostTable.INGRESS, "10.0.0.11", "10.0.0.2", ALIAS_PREFIX);
     }
 
     private void assertFiltered(Sandbox.Endpoint gateway) throws IOException {
         String address = gateway.addressCidr().replaceAll("/.*", "");
-        assertThat(spoofOnApp()).isEqualTo(HONEST);
-        assertThat(spoofOnIngress()).isEqualTo(HONEST);
-        assertThat(sendSpoofedFrames(12, Hosts.host(1), "eth1", HostTable.GATEWAY, address, gateway.gateway(), ALIASES))
-                .isEqualTo(HONEST);
+        assertThat(spoofOnApp()).isEqualTo(LEGITIMATE_FRAMES);
+        assertThat(spoofOnIngress()).isEqualTo(LEGITIMATE_FRAMES);
+        assertThat(sendSpoofedFrames(12, Hosts.host(1), "eth1", HostTable.GATEWAY, address, gateway.gateway(), ALIAS_PREFIX))
+                .isEqualTo(LEGITIMATE_FRAMES);
         assertThat(hosts.fetch(task(12), "fd00:1::a00:10b", 81)).startsWith("admin");
         assertThat(hosts.fetch(task(12), "fe80::42:aff:fe00:10b%2", 81)).startsWith("admin");
         assertThat(hosts.fetch(Hosts.host(2), "10.0.0.11", 80)).startsWith("web");

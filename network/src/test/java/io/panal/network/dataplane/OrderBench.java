@@ -30,15 +30,15 @@ final class OrderBench {
             return "10.4.%d.%d".formatted(number / 250, 2 + number % 250);
         }
 
-        private NetworkState state(int more, int services) {
+        private NetworkState state(int extraTasks, int extraServices) {
             List<OverlayNetwork.Peer> peers = new ArrayList<>();
-            IntStream.range(localTasks, localTasks + remoteTasks + more + services)
+            IntStream.range(localTasks, localTasks + remoteTasks + extraTasks + extraServices)
                     .forEach(number -> peers.add(
                             new OverlayNetwork.Peer(address(number), Hosts.address(2 + number % (HOSTS - 1)))));
             List<OverlayNetwork.Service> all = new ArrayList<>();
-            all.add(service("many", 0, localTasks + remoteTasks + more, 0));
-            for (int each = 0; each < services; each++) {
-                all.add(service("one" + each, localTasks + remoteTasks + more + each, 1, each + 1));
+            all.add(service("many", 0, localTasks + remoteTasks + extraTasks, 0));
+            for (int index = 0; index < extraServices; index++) {
+                all.add(service("one" + index, localTasks + remoteTasks + extraTasks + index, 1, index + 1));
             }
             OverlayNetwork app = new OverlayNetwork(
                     NETWORK,
@@ -100,25 +100,25 @@ final class OrderBench {
         System.exit(0);
     }
 
-    private static void measure(String what, Dataplane dataplane, Workload crowd, boolean grows) throws IOException {
+    private static void measure(String what, Dataplane dataplane, Workload workload, boolean addsTasks) throws IOException {
         var machine = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-        List<Long> each = new ArrayList<>();
-        long spent = machine.getProcessCpuTime();
+        List<Long> latencies = new ArrayList<>();
+        long cpuNanos = machine.getProcessCpuTime();
         for (int round = 1; round <= ROUNDS; round++) {
-            NetworkState next = grows ? crowd.state(round, 0) : crowd.state(0, round);
+            NetworkState next = addsTasks ? workload.state(round, 0) : workload.state(0, round);
             long begun = System.nanoTime();
             requireNoProblems(dataplane.apply(next));
-            each.add(System.nanoTime() - begun);
+            latencies.add(System.nanoTime() - begun);
             LockSupport.parkNanos(PAUSE_NANOS);
         }
         LockSupport.parkNanos(20 * PAUSE_NANOS);
-        spent = machine.getProcessCpuTime() - spent;
-        requireNoProblems(dataplane.apply(crowd.state(0, 0)));
+        cpuNanos = machine.getProcessCpuTime() - cpuNanos;
+        requireNoProblems(dataplane.apply(workload.state(0, 0)));
         LockSupport.parkNanos(20 * PAUSE_NANOS);
-        each.sort(null);
+        latencies.sort(null);
         System.out.printf(
                 "%-36s p50 %6.1f ms, p90 %6.1f ms, processor %6.1f ms each%n",
-                what, each.get(ROUNDS / 2) / 1e6, each.get(ROUNDS * 9 / 10) / 1e6, spent / 1e6 / ROUNDS);
+                what, latencies.get(ROUNDS / 2) / 1e6, latencies.get(ROUNDS * 9 / 10) / 1e6, cpuNanos / 1e6 / ROUNDS);
     }
 
     private static void requireNoProblems(List<String> problems) {

@@ -113,8 +113,8 @@ class ParentNetworksTest {
         }
     }
 
-    private static String runIp(NetworkNamespace namespace, String what) throws IOException {
-        return Hosts.run("nsenter", "--net=" + namespace.path(), "ip", what);
+    private static String runIp(NetworkNamespace namespace, String object) throws IOException {
+        return Hosts.run("nsenter", "--net=" + namespace.path(), "ip", object);
     }
 
     @Test

@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PeriodicCheckTest {
     private static final String VIP = "10.0.1.2";
     private static final List<Integer> BOTH = List.of(1, 2);
-    private static final Duration WITHIN = Duration.ofSeconds(30);
-    private static final Set<String> ALL = Set.of(
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Set<String> EXPECTED_RESPONSES = Set.of(
             "mesh web1 " + Hosts.CLIENT,
             "mesh web2 " + Hosts.CLIENT,
             "mesh web1 " + Hosts.CLIENT6,
@@ -138,32 +138,32 @@ class PeriodicCheckTest {
 
     /// The answers of both tasks to all kinds of requests.
     private Set<String> probeAllPaths() {
-        Set<String> heard = new TreeSet<>();
+        Set<String> responses = new TreeSet<>();
         try {
             // Two requests in a row reach both tasks.
             for (int i = 0; i < 2; i++) {
-                heard.add("mesh " + hosts.fetch(Hosts.client(), Hosts.address(1), 8080));
+                responses.add("mesh " + hosts.fetch(Hosts.client(), Hosts.address(1), 8080));
             }
             for (int i = 0; i < 2; i++) {
-                heard.add("mesh " + hosts.fetch(Hosts.client(), Hosts.address6(1), 8080));
+                responses.add("mesh " + hosts.fetch(Hosts.client(), Hosts.address6(1), 8080));
             }
             for (int i = 0; i < 2; i++) {
-                heard.add("name " + hosts.fetch(client(), VIP, 80));
+                responses.add("name " + hosts.fetch(client(), VIP, 80));
             }
             for (int i = 0; i < 2; i++) {
-                heard.add("local " + hosts.fetch(Hosts.host(1), "127.0.0.1", 8080));
+                responses.add("local " + hosts.fetch(Hosts.host(1), "127.0.0.1", 8080));
             }
-            heard.add(hosts.fetch(client(), Hosts.CLIENT, 80));
+            responses.add(hosts.fetch(client(), Hosts.CLIENT, 80));
         } catch (IOException broken) {
-            heard.add(broken.toString());
+            responses.add(broken.toString());
         }
-        return heard;
+        return responses;
     }
 
     /// Waits for all answers, because the kernel may keep conntrack entries of the previous change for a while.
     private void awaitAllPathsWork() {
-        Instant deadline = Instant.now().plus(WITHIN);
-        for (Set<String> responses = probeAllPaths(); !responses.equals(ALL); responses = probeAllPaths()) {
+        Instant deadline = Instant.now().plus(TIMEOUT);
+        for (Set<String> responses = probeAllPaths(); !responses.equals(EXPECTED_RESPONSES); responses = probeAllPaths()) {
             assertThat(Instant.now()).as("answers %s", responses).isBefore(deadline);
         }
     }
@@ -214,7 +214,7 @@ class PeriodicCheckTest {
         awaitAllPathsWork();
         reports.clear();
         runIn(where, command);
-        reports.awaitRepair(reported, ALL, this::probeAllPaths);
+        reports.awaitRepair(reported, EXPECTED_RESPONSES, this::probeAllPaths);
     }
 
     @Test
@@ -233,7 +233,7 @@ class PeriodicCheckTest {
         first.close();
         first = hosts.dataplane(1, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), Duration.ofSeconds(2)));
         first.apply(state(1));
-        Instant deadline = Instant.now().plus(WITHIN);
+        Instant deadline = Instant.now().plus(TIMEOUT);
         while (!first.isIdle()) {
             assertThat(Instant.now()).isBefore(deadline);
             LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
@@ -241,7 +241,7 @@ class PeriodicCheckTest {
         reports.clear();
         runIn("node", "ip link del panal_ingress");
         first.apply(state(1));
-        reports.awaitRepair("interface panal_ingress", ALL, this::probeAllPaths);
+        reports.awaitRepair("interface panal_ingress", EXPECTED_RESPONSES, this::probeAllPaths);
         first.close();
         first = start(1);
     }
@@ -266,7 +266,7 @@ class PeriodicCheckTest {
         assertThat(first.examine(false)).isEqualTo(reported);
         assertThat(first.examine(true)).containsAll(reported);
         assertThat(first.examine(false)).isEmpty();
-        assertThat(probeAllPaths()).isEqualTo(ALL);
+        assertThat(probeAllPaths()).isEqualTo(EXPECTED_RESPONSES);
         first.close();
         first = start(1);
     }
@@ -276,12 +276,12 @@ class PeriodicCheckTest {
     void theMtuOfTasksFollowsThatOfTheNodesInterface() {
         reports.clear();
         runIn("node", "ip link set eth0 mtu 1400");
-        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1450\" desired=\"mtu 1350\"", ALL, this::probeAllPaths);
+        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1450\" desired=\"mtu 1350\"", EXPECTED_RESPONSES, this::probeAllPaths);
         assertThat(Hosts.run("nsenter", "--net=" + client().path(), "ip", "-o", "link", "show", "eth0"))
                 .contains("mtu 1350");
         reports.clear();
         runIn("node", "ip link set eth0 mtu 1500");
-        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1350\" desired=\"mtu 1450\"", ALL, this::probeAllPaths);
+        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1350\" desired=\"mtu 1450\"", EXPECTED_RESPONSES, this::probeAllPaths);
     }
 
     /// Firewalls between the nodes then track only few connections.

@@ -16,7 +16,7 @@ import java.util.logging.Logger;
 
 /// Collects the log lines of data planes about repairs.
 final class RepairReports extends Handler {
-    private static final Duration WITHIN = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Logger LOG = Logger.getLogger(Dataplane.class.getName());
 
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
@@ -44,7 +44,7 @@ final class RepairReports extends Handler {
 
     /// Waits until a repair was reported and all answers are as expected.
     void awaitRepair(String reported, Set<String> expected, Supplier<Set<String>> responses) {
-        Instant deadline = Instant.now().plus(WITHIN);
+        Instant deadline = Instant.now().plus(TIMEOUT);
         Set<String> now = responses.get();
         while (!isReported(reported) || !now.equals(expected)) {
             assertThat(Instant.now()).as("reported %s, answers %s", lines, now).isBefore(deadline);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /// The routing mesh of three hosts on the real kernel; the first two have a task each.
 @RequiresRoot
 class RoutingMeshTest {
-    private static final int COUNT = 3;
+    private static final int HOST_COUNT = 3;
     private static final List<Integer> TASK_HOSTS = List.of(1, 2);
 
     private Hosts hosts;
@@ -41,9 +41,9 @@ class RoutingMeshTest {
 
     @BeforeEach
     void startHosts() throws IOException {
-        hosts = new Hosts(COUNT);
+        hosts = new Hosts(HOST_COUNT);
         dataplanes = new ArrayList<>();
-        for (int host = 1; host <= COUNT; host++) {
+        for (int host = 1; host <= HOST_COUNT; host++) {
             dataplanes.add(hosts.dataplane(host));
             assertThat(dataplaneOf(host).apply(state(host))).isEmpty();
         }
@@ -63,12 +63,12 @@ class RoutingMeshTest {
     }
 
     private static NetworkState state(int host) {
-        return Hosts.state(host, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.11", "10.0.0.12"));
+        return Hosts.state(host, HOST_COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.11", "10.0.0.12"));
     }
 
     @Test
     void aPublishedPortWorksOnEveryHostAndShowsTheClientsAddress() throws IOException {
-        for (int host = 1; host <= COUNT; host++) {
+        for (int host = 1; host <= HOST_COUNT; host++) {
             assertThat(hosts.countResponses(Hosts.client(), Hosts.address(host), 10))
                     .as("host %d", host)
                     .isEqualTo(Map.of("task1 " + Hosts.CLIENT, 5, "task2 " + Hosts.CLIENT, 5));
@@ -79,7 +79,7 @@ class RoutingMeshTest {
 
     @Test
     void aPublishedPortWorksOnTheLoopbackAddressOfEveryHost() throws IOException {
-        for (int host = 1; host <= COUNT; host++) {
+        for (int host = 1; host <= HOST_COUNT; host++) {
             for (String address : List.of("127.0.0.1", Hosts.address(host))) {
                 assertThat(hosts.countResponses(Hosts.host(host), address, 4))
                         .as("host %d %s", host, address)
@@ -114,7 +114,7 @@ class RoutingMeshTest {
 
     @Test
     void aServiceWhoseTasksAreAllOnUnresponsiveHostsKeepsThem() throws Exception {
-        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
+        dataplaneOf(3).apply(Hosts.state(3, HOST_COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
         await(() -> echoRepliesSentBy(1) >= 6 && echoRepliesSentBy(2) >= 6);
         // A host that only ignores pings has not failed.
         dropIncoming(1, "icmp");
@@ -128,7 +128,7 @@ class RoutingMeshTest {
     /// redirect them.
     @Test
     void aUdpClientThatStartedBeforeThePortWasPublishedReachesTheService() throws Exception {
-        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, List.of()));
+        dataplaneOf(3).apply(Hosts.state(3, HOST_COUNT, TASK_HOSTS, List.of()));
         try (DatagramChannel sensor = Hosts.client().enter(DatagramChannel::open)) {
             sensor.configureBlocking(false);
             InetSocketAddress port = new InetSocketAddress(Hosts.address(3), 8080);
@@ -199,7 +199,7 @@ class RoutingMeshTest {
             Sandbox sandbox = dataplaneOf(host).attach(Hosts.task("late" + host, host));
             hosts.serve(new NetworkNamespace(sandbox.namespace()), "task" + host, 80);
         }
-        for (int host = 1; host <= COUNT; host++) {
+        for (int host = 1; host <= HOST_COUNT; host++) {
             assertThat(hosts.countResponses(Hosts.client(), Hosts.address(host), 4))
                     .isEqualTo(Map.of("task1 " + Hosts.CLIENT, 2, "task2 " + Hosts.CLIENT, 2));
         }
@@ -207,8 +207,8 @@ class RoutingMeshTest {
 
     @Test
     void connectionsFromOnePortThroughTwoHostsAreSeparate() throws IOException {
-        for (int host = 1; host <= COUNT; host++) {
-            dataplaneOf(host).apply(Hosts.state(host, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
+        for (int host = 1; host <= HOST_COUNT; host++) {
+            dataplaneOf(host).apply(Hosts.state(host, HOST_COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
         }
         SocketChannel first = hosts.connect(Hosts.client(), Hosts.address(1), 8080, 40_001);
         SocketChannel second = hosts.connect(Hosts.client(), Hosts.address(3), 8080, 40_001);
@@ -220,8 +220,8 @@ class RoutingMeshTest {
     /// seem to go back, because the hosts' clocks differ.
     @Test
     void aPortThatIsUsedAgainThroughAnotherHostGetsANewConnection() throws Exception {
-        for (int host = 1; host <= COUNT; host++) {
-            dataplaneOf(host).apply(Hosts.state(host, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
+        for (int host = 1; host <= HOST_COUNT; host++) {
+            dataplaneOf(host).apply(Hosts.state(host, HOST_COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
         }
         NetworkNamespace task = new NetworkNamespace(hosts.runDirectory(2).resolve("netns/task2"));
         String inside = "--net=" + task.path();
@@ -243,7 +243,7 @@ class RoutingMeshTest {
 
     @Test
     void aTaskSeesTheClientsPort() throws IOException {
-        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
+        dataplaneOf(3).apply(Hosts.state(3, HOST_COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
         SocketChannel held = hosts.connect(Hosts.client(), Hosts.address(3), 8080, 40_002);
         assertThat(Hosts.sendRequest(held)).isEqualTo("task2 " + Hosts.CLIENT);
         String sandbox = hosts.runDirectory(2).resolve("netns/task2").toString();
@@ -265,7 +265,7 @@ class RoutingMeshTest {
         for (int i = 0; i < 2; i++) {
             held.add(hosts.connect(Hosts.client(), Hosts.address(3), 8080));
         }
-        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
+        dataplaneOf(3).apply(Hosts.state(3, HOST_COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
         assertThat(hosts.countResponses(Hosts.client(), Hosts.address(3), 4)).isEqualTo(Map.of("task2 " + Hosts.CLIENT, 4));
         assertThat(List.of(Hosts.sendRequest(held.get(0)), Hosts.sendRequest(held.get(1))))
                 .containsExactlyInAnyOrder("task1 " + Hosts.CLIENT, "task2 " + Hosts.CLIENT);
@@ -273,11 +273,11 @@ class RoutingMeshTest {
 
     @Test
     void endsAConnectionToADeadBackendAtOnce() throws IOException {
-        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.11")));
+        dataplaneOf(3).apply(Hosts.state(3, HOST_COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.11")));
         SocketChannel held = hosts.connect(Hosts.client(), Hosts.address(3), 8080);
         assertThat(Hosts.sendRequest(held)).isEqualTo("task1 " + Hosts.CLIENT);
         dataplaneOf(1).detach("task1");
-        dataplaneOf(3).apply(Hosts.state(3, COUNT, List.of(2), Hosts.publishedPorts("10.0.0.12")));
+        dataplaneOf(3).apply(Hosts.state(3, HOST_COUNT, List.of(2), Hosts.publishedPorts("10.0.0.12")));
         assertThatThrownBy(() -> Hosts.sendRequest(held))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("reset");
@@ -285,13 +285,13 @@ class RoutingMeshTest {
 
     @Test
     void aPortWithoutBackendsRejectsConnectionsAndARemovedPortIsFree() throws IOException {
-        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.publishedPorts()));
+        dataplaneOf(3).apply(Hosts.state(3, HOST_COUNT, TASK_HOSTS, Hosts.publishedPorts()));
         assertThatThrownBy(() -> hosts.fetch(Hosts.client(), Hosts.address(3), 8080))
                 .isInstanceOf(ConnectException.class);
         for (String local : List.of("127.0.0.1", Hosts.address(3))) {
             assertThatThrownBy(() -> hosts.fetch(Hosts.host(3), local, 8080)).isInstanceOf(ConnectException.class);
         }
-        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, List.of()));
+        dataplaneOf(3).apply(Hosts.state(3, HOST_COUNT, TASK_HOSTS, List.of()));
         hosts.serve(Hosts.host(3), "other", 8080);
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(3), 8080)).isEqualTo("other " + Hosts.CLIENT);
     }
@@ -301,7 +301,7 @@ class RoutingMeshTest {
         hosts.serve(Hosts.host(3), "other", 9090);
         List<OverlayNetwork.Published> both = new ArrayList<>(Hosts.publishedPorts("10.0.0.11"));
         both.add(new OverlayNetwork.Published("tcp", 9090, 80, List.of("10.0.0.11")));
-        assertThat(dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, both)))
+        assertThat(dataplaneOf(3).apply(Hosts.state(3, HOST_COUNT, TASK_HOSTS, both)))
                 .singleElement()
                 .asString()
                 .contains("port 9090/tcp is already in use on this node");
@@ -320,7 +320,7 @@ class RoutingMeshTest {
             while (Hosts.runOn(3, "ss", "-Hltn", "sport = :9090").isBlank()) {
                 assertThat(other.isAlive()).isTrue();
             }
-            assertThat(dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, port)))
+            assertThat(dataplaneOf(3).apply(Hosts.state(3, HOST_COUNT, TASK_HOSTS, port)))
                     .singleElement()
                     .asString()
                     .contains("in use on this node by busybox (process %d)".formatted(other.pid()));

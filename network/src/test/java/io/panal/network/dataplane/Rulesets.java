@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 final class Rulesets {
     static final String FLUSH = "flush ruleset\n";
 
-    private static final Pattern PANALS = Pattern.compile("(?ms)^table \\w+ panal.*?^}\n");
-    private static final Set<String> CHECKED = ConcurrentHashMap.newKeySet();
+    private static final Pattern PANAL_TABLE = Pattern.compile("(?ms)^table \\w+ panal.*?^}\n");
+    private static final Set<String> CHECKED_RULESETS = ConcurrentHashMap.newKeySet();
 
     private Rulesets() {}
 
@@ -29,11 +29,11 @@ final class Rulesets {
 
     /// Fails unless Panal's tables, as `nft` lists them, can be loaded at boot, when none of its interfaces exists.
     static void requireLoadable(NetworkNamespace namespace) throws IOException {
-        String tables = PANALS.matcher(list(namespace))
+        String tables = PANAL_TABLE.matcher(list(namespace))
                 .results()
                 .map(MatchResult::group)
                 .collect(Collectors.joining());
-        if (CHECKED.add(tables)) {
+        if (CHECKED_RULESETS.add(tables)) {
             runWithFile(tables, "unshare --net nft -f $0");
         }
     }

@@ -41,7 +41,7 @@ class SavedRulesetTest {
             List.of(Cidr.of("10.20.0.1/24"), Cidr.of("fd00:20::1/64")),
             0,
             BridgeNetwork.Traffic.DEFAULT));
-    private static final Set<String> ALL = Set.of(
+    private static final Set<String> EXPECTED_RESPONSES = Set.of(
             "tcp web1 " + Hosts.CLIENT,
             "tcp web2 " + Hosts.CLIENT,
             "udp web1 " + Hosts.CLIENT,
@@ -126,29 +126,29 @@ class SavedRulesetTest {
     }
 
     private Set<String> probePort(int port) {
-        Set<String> heard = new TreeSet<>();
+        Set<String> responses = new TreeSet<>();
         try {
             for (String address : List.of(Hosts.address(1), Hosts.address6(1))) {
                 // Two requests in a row reach both tasks.
                 for (int i = 0; i < 2; i++) {
-                    heard.add("tcp " + hosts.fetch(Hosts.client(), address, port));
-                    heard.add("udp " + Hosts.fetchUdp(Hosts.client(), address, port));
+                    responses.add("tcp " + hosts.fetch(Hosts.client(), address, port));
+                    responses.add("udp " + Hosts.fetchUdp(Hosts.client(), address, port));
                 }
             }
         } catch (IOException broken) {
-            heard.add(broken.toString());
+            responses.add(broken.toString());
         }
-        return heard;
+        return responses;
     }
 
     @Test
     void theLoadedCopyWorksWithoutADaemon() throws IOException {
         publish(8080);
-        assertThat(probePort(8080)).isEqualTo(ALL);
+        assertThat(probePort(8080)).isEqualTo(EXPECTED_RESPONSES);
         dataplane.close();
         Rulesets.load(Hosts.host(1), Rulesets.FLUSH + Rulesets.list(Hosts.host(1)));
-        assertThat(probePort(8080)).isEqualTo(ALL);
-        assertThat(probePort(8081)).isEqualTo(ALL);
+        assertThat(probePort(8080)).isEqualTo(EXPECTED_RESPONSES);
+        assertThat(probePort(8081)).isEqualTo(EXPECTED_RESPONSES);
         assertThat(Rulesets.list(Hosts.host(1))).contains("ip6 saddr != fe80::/10");
     }
 
@@ -176,9 +176,9 @@ class SavedRulesetTest {
         dataplane.apply(state(9090));
         reports.clear();
         Rulesets.load(Hosts.host(1), first + saved);
-        reports.awaitRepair("nftables table inet panal", ALL, () -> probePort(9090));
+        reports.awaitRepair("nftables table inet panal", EXPECTED_RESPONSES, () -> probePort(9090));
         // The periodic check may have been between the tables.
-        reports.awaitRepair("nftables table bridge panal", ALL, () -> probePort(9090));
+        reports.awaitRepair("nftables table bridge panal", EXPECTED_RESPONSES, () -> probePort(9090));
         reports.awaitRepair(
                 "nftables table inet panal",
                 Set.of(),
@@ -236,7 +236,7 @@ class SavedRulesetTest {
         Rulesets.load(Hosts.host(1), Rulesets.FLUSH + saved);
         dataplane = hosts.dataplane(1, RepairReports.frequentChecks());
         publish(9090);
-        assertThat(probePort(9090)).isEqualTo(ALL);
+        assertThat(probePort(9090)).isEqualTo(EXPECTED_RESPONSES);
         assertNothingIsStale();
     }
 

@@ -30,19 +30,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Distributes connections to services with few and many tasks, in a namespace that has all their addresses.
 @RequiresRoot
 class ServiceTableTest {
-    private static final InetAddress VIRTUAL = InetAddress.ofLiteral("10.9.0.1");
+    private static final InetAddress VIP = InetAddress.ofLiteral("10.9.0.1");
     private static final int LOOPBACK = 1;
     private static final int PORT = 7_000;
-    private static final int TURNS = 20;
+    private static final int CONNECTIONS_PER_TASK = 20;
     private static final long TIMEOUT_MILLIS = 10_000;
 
-    private int port = 10_000;
+    private int sourcePort = 10_000;
 
     private static OverlayNetwork.Service service(int tasks) {
         List<OverlayNetwork.Backend> backends = IntStream.range(0, tasks)
                 .mapToObj(task -> new OverlayNetwork.Backend("10.9.1." + (task + 1), List.of("task")))
                 .toList();
-        return new OverlayNetwork.Service("many", List.of(), List.of(VIRTUAL.getHostAddress()), backends);
+        return new OverlayNetwork.Service("many", List.of(), List.of(VIP.getHostAddress()), backends);
     }
 
     private static List<ServiceBackends> backends(VirtualAddresses addresses, int tasks) {
@@ -58,9 +58,9 @@ class ServiceTableTest {
         for (int time = 0; time < times; time++) {
             // A new port for each connection, because conntrack remembers the old
             // ones.
-            port++;
-            try (DatagramChannel client = DatagramChannel.open().bind(new InetSocketAddress(port))) {
-                client.send(ByteBuffer.allocate(1), new InetSocketAddress(VIRTUAL, PORT));
+            sourcePort++;
+            try (DatagramChannel client = DatagramChannel.open().bind(new InetSocketAddress(sourcePort))) {
+                client.send(ByteBuffer.allocate(1), new InetSocketAddress(VIP, PORT));
                 assertThat(servers.select(TIMEOUT_MILLIS)).isEqualTo(1);
             }
             DatagramChannel server =
@@ -73,7 +73,7 @@ class ServiceTableTest {
     }
 
     private Collection<Integer> connectionsPerTask(Selector servers, int tasks) throws IOException {
-        Map<InetAddress, Integer> counts = countConnections(servers, tasks * TURNS);
+        Map<InetAddress, Integer> counts = countConnections(servers, tasks * CONNECTIONS_PER_TASK);
         assertThat(counts).hasSize(tasks);
         return counts.values();
     }
@@ -97,7 +97,7 @@ class ServiceTableTest {
                 for (int now : new int[] {tasks, tasks + 1, tasks, tasks - 1}) {
                     table.reconcile(backends(addresses, now), new BackendChains.DifferenceCache());
                     assertThat(connectionsPerTask(servers, now))
-                            .allSatisfy(share -> assertThat(share).isBetween(TURNS * 3 / 4, TURNS * 5 / 4));
+                            .allSatisfy(share -> assertThat(share).isBetween(CONNECTIONS_PER_TASK * 3 / 4, CONNECTIONS_PER_TASK * 5 / 4));
                 }
                 for (SelectionKey key : servers.keys()) {
                     key.channel().close();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// Conflicts of a node's addresses, ports and subnets with other programs and hosts, in a swarm of two nodes.
 @RequiresRoot
 class TakenAddressTest {
-    private static final int SECONDS = 30;
+    private static final int TIMEOUT_SECONDS = 30;
 
     private Hosts hosts;
     private Dataplane dataplane;
@@ -34,7 +34,7 @@ class TakenAddressTest {
     }
 
     private void awaitProblems(int count) {
-        Instant deadline = Instant.now().plusSeconds(SECONDS);
+        Instant deadline = Instant.now().plusSeconds(TIMEOUT_SECONDS);
         while (dataplane.problems().size() != count) {
             assertThat(Instant.now()).as("%s", dataplane.problems()).isBefore(deadline);
             Thread.onSpinWait();
@@ -97,7 +97,7 @@ class TakenAddressTest {
                 assertThat(check.endRound()).isFalse();
             }
             Hosts.runOn(1, "ip", "link", "set", "eth0", "up");
-            Instant deadline = Instant.now().plusSeconds(SECONDS);
+            Instant deadline = Instant.now().plusSeconds(TIMEOUT_SECONDS);
             while (check.problem().isEmpty()) {
                 assertThat(Instant.now()).isBefore(deadline);
                 check.beginRound();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @RequiresRoot
 class WireGuardTest {
     /// wireguard-go names its socket by the interface, for all namespaces.
-    private static final String DEVICE = "wg" + ProcessHandle.current().pid();
+    private static final String DEVICE_PREFIX = "wg" + ProcessHandle.current().pid();
 
     @Test
     void theMeshCarriesFullPacketsOverWireGuardAlone(@TempDir Path keys) throws Exception {
@@ -63,11 +63,11 @@ class WireGuardTest {
                     add rule ip own in udp dport 51820 accept; add rule ip own in ip saddr $4 drop"
                 """,
                 keys.toString(),
-                DEVICE + host,
+                DEVICE_PREFIX + host,
                 "" + host,
                 "" + (3 - host),
                 Hosts.address(3 - host));
-        return () -> Hosts.runOn(host, "ip", "link", "del", DEVICE + host);
+        return () -> Hosts.runOn(host, "ip", "link", "del", DEVICE_PREFIX + host);
     }
 
     private static NetworkState state(int host, String peer) {

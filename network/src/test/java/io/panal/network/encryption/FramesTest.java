@@ -61,7 +61,7 @@ class FramesTest {
         byte[] other = new byte[32];
         other[0] = 1;
         Set<String> keys = new HashSet<>();
-        for (byte[] each : new byte[][] {
+        for (byte[] derivedKey : new byte[][] {
             key,
             KeyDerivation.frameKey(SECRET, "net", 2, 1),
             KeyDerivation.frameKey(SECRET, "net", 1, 3),
@@ -75,7 +75,7 @@ class FramesTest {
             KeyDerivation.ipsecKeyMaterial(SECRET, "other", 1, 2),
             KeyDerivation.ipsecKeyMaterial(other, "net", 1, 2)
         }) {
-            keys.add(HexFormat.of().formatHex(each, 0, 32));
+            keys.add(HexFormat.of().formatHex(derivedKey, 0, 32));
         }
         assertThat(keys).hasSize(12);
     }

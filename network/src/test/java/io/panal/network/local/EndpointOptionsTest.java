@@ -9,14 +9,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class EndpointOptionsTest {
-    private static final String BEGIN = "com.docker.network.endpoint.";
+    private static final String OPTION_PREFIX = "com.docker.network.endpoint.";
 
     @Test
     void theInterfaceNameAndSysctlsAreParsed() throws Exception {
         EndpointOptions options = EndpointOptions.of(Map.of(
-                BEGIN + "ifname",
+                OPTION_PREFIX + "ifname",
                 "front0",
-                BEGIN + "sysctls",
+                OPTION_PREFIX + "sysctls",
                 "net.ipv4.conf.IFNAME.log_martians=1,net.ipv6.conf.IFNAME.accept_ra=0"));
 
         assertThat(options.device()).isEqualTo("front0");

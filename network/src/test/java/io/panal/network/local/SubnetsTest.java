@@ -94,12 +94,12 @@ class SubnetsTest {
     void rejectsInvalidSubnetsWithDockersMessages(
             String cidr, String range, String gateway, String auxiliary, String reason) {
         Subnets others = new Subnets(cidrs("10.77.0.0/24"), List.of(), AddressPools.DEFAULT);
-        var asked = subnet(
+        var requestedSubnet = subnet(
                 cidr.replace("''", ""),
                 range.replace("''", ""),
                 gateway.replace("''", ""),
                 auxiliary.replace("''", ""));
-        assertThatThrownBy(() -> others.allocate(request(false, asked), ID))
+        assertThatThrownBy(() -> others.allocate(request(false, requestedSubnet), ID))
                 .isInstanceOf(InvalidNetworkException.class)
                 .hasMessageStartingWith(reason);
     }

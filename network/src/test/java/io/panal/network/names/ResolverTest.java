@@ -76,12 +76,12 @@ class ResolverTest {
     @Test
     void limitsTheConnectionsOfOneTask() throws IOException {
         Resolver.Sockets hostile = registerTask("hostile");
-        int answered = 0;
+        int responseCount = 0;
         for (int i = 0; i < 100; i++) {
-            answered += hasResponse(connectAndQuery(hostile)) ? 1 : 0;
+            responseCount += hasResponse(connectAndQuery(hostile)) ? 1 : 0;
         }
 
-        assertThat(answered).isEqualTo(64);
+        assertThat(responseCount).isEqualTo(64);
         assertThat(hasResponse(connectAndQuery(registerTask("other")))).isTrue();
     }
 

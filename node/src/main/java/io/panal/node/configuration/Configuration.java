@@ -45,53 +45,53 @@ public record Configuration(ObjectNode values) {
         /// @throws IOException for a key that is unknown, misspelt, refused or set twice, with a message for
         ///   the user
         public Configuration read() throws IOException {
-            ObjectNode said = parseFlags();
-            ObjectNode joined = ConfigurationFile.read(configFile(), file.isPresent());
-            if (said.get(RUNTIMES) instanceof ObjectNode flagged
-                    && joined.get(RUNTIMES) instanceof ObjectNode written
+            ObjectNode flagValues = parseFlags();
+            ObjectNode merged = ConfigurationFile.read(configFile(), file.isPresent());
+            if (flagValues.get(RUNTIMES) instanceof ObjectNode flagged
+                    && merged.get(RUNTIMES) instanceof ObjectNode written
                     && areRuntimesConsistent(flagged, written)) {
                 flagged.setAll(written);
-                joined.remove(RUNTIMES);
+                merged.remove(RUNTIMES);
             }
-            List<String> twice = new ArrayList<>();
-            for (Map.Entry<String, JsonNode> flag : said.properties()) {
-                JsonNode there = joined.get(flag.getKey());
-                if (there != null) {
-                    twice.add("%s: (from flag: %s, from file: %s)"
+            List<String> conflicts = new ArrayList<>();
+            for (Map.Entry<String, JsonNode> flag : flagValues.properties()) {
+                JsonNode fileValue = merged.get(flag.getKey());
+                if (fileValue != null) {
+                    conflicts.add("%s: (from flag: %s, from file: %s)"
                             .formatted(
                                     flag.getKey(),
                                     Keys.formatValue(flag.getKey(), flag.getValue()),
-                                    Keys.formatValue(flag.getKey(), there)));
+                                    Keys.formatValue(flag.getKey(), fileValue)));
                 }
-                joined.set(flag.getKey(), flag.getValue());
+                merged.set(flag.getKey(), flag.getValue());
             }
-            if (!twice.isEmpty()) {
+            if (!conflicts.isEmpty()) {
                 throw new IOException(
                         ("unable to configure the daemon with file %s: the following directives are specified both as a flag"
                                         + " and in the configuration file: %s")
-                                .formatted(configFile(), String.join(", ", twice)));
+                                .formatted(configFile(), String.join(", ", conflicts)));
             }
-            var read = new Configuration(joined);
+            var read = new Configuration(merged);
             read.rejectUnsupported();
             return read;
         }
 
         /// Whether runtimes of the same name are the same program in both.
-        private static boolean areRuntimesConsistent(ObjectNode flagged, ObjectNode written) {
-            return flagged.properties().stream()
-                    .allMatch(each -> !written.has(each.getKey())
-                            || written.path(each.getKey())
+        private static boolean areRuntimesConsistent(ObjectNode fromFlags, ObjectNode fromFile) {
+            return fromFlags.properties().stream()
+                    .allMatch(runtime -> !fromFile.has(runtime.getKey())
+                            || fromFile.path(runtime.getKey())
                                     .path("path")
-                                    .equals(each.getValue().path("path")));
+                                    .equals(runtime.getValue().path("path")));
         }
 
         private ObjectNode parseFlags() throws IOException {
-            ObjectNode said = JsonMapper.shared().createObjectNode();
+            ObjectNode flagValues = JsonMapper.shared().createObjectNode();
             for (Key key : Keys.ALL) {
                 List<String> words = flags.getOrDefault(key.flag(), List.of());
                 if (!words.isEmpty()) {
                     try {
-                        said.set(key.name(), key.form().parseFlags(words));
+                        flagValues.set(key.name(), key.form().parseFlags(words));
                     } catch (IllegalArgumentException wrong) {
                         throw new IOException(
                                 "invalid argument %s for --%s: %s"
@@ -100,7 +100,7 @@ public record Configuration(ObjectNode values) {
                     }
                 }
             }
-            return said;
+            return flagValues;
         }
     }
 
@@ -157,12 +157,12 @@ public record Configuration(ObjectNode values) {
         return Optional.of(values.path(key).asString("")).filter(text -> !text.isEmpty());
     }
 
-    public boolean isOn(String key, boolean otherwise) {
-        return values.path(key).asBoolean(otherwise);
+    public boolean isOn(String key, boolean defaultValue) {
+        return values.path(key).asBoolean(defaultValue);
     }
 
     public List<String> list(String key) {
-        return values.path(key).valueStream().map(each -> each.asString("")).toList();
+        return values.path(key).valueStream().map(element -> element.asString("")).toList();
     }
 
     public Map<String, String> map(String key) {
@@ -170,10 +170,10 @@ public record Configuration(ObjectNode values) {
     }
 
     /// Converts an object with text values to a map.
-    public static Map<String, String> toStringMap(JsonNode named) {
+    public static Map<String, String> toStringMap(JsonNode object) {
         Map<String, String> texts = new TreeMap<>();
-        named.properties()
-                .forEach(each -> texts.put(each.getKey(), each.getValue().asString("")));
+        object.properties()
+                .forEach(field -> texts.put(field.getKey(), field.getValue().asString("")));
         return texts;
     }
 

@@ -24,15 +24,15 @@ final class ConfigurationFile {
 
     private ConfigurationFile() {}
 
-    /// @param isAsked whether a user named the file; otherwise it may be missing
+    /// @param isRequired whether a user named the file; otherwise it may be missing
     /// @return its values, each in its key's form
     /// @throws IOException naming the file, the position and the mistake
-    static ObjectNode read(Path file, boolean isAsked) throws IOException {
+    static ObjectNode read(Path file, boolean isRequired) throws IOException {
         String text;
         try {
             text = Files.readString(file, StandardCharsets.UTF_8);
         } catch (NoSuchFileException _) {
-            if (isAsked) {
+            if (isRequired) {
                 throw configurationError(file, "there is no such file");
             }
             text = "";
@@ -81,11 +81,11 @@ final class ConfigurationFile {
             values.remove(PROXIES);
             proxies.properties().forEach(proxy -> values.set(proxy.getKey(), proxy.getValue()));
         }
-        List<String> unsaid = values.properties().stream()
+        List<String> nullKeys = values.properties().stream()
                 .filter(value -> value.getValue().isNull())
                 .map(Map.Entry::getKey)
                 .toList();
-        unsaid.forEach(values::remove);
+        nullKeys.forEach(values::remove);
         return values;
     }
 
@@ -96,11 +96,11 @@ final class ConfigurationFile {
             if (key.isEmpty()) {
                 unknown.add(value.getKey() + Suggestions.of(value.getKey(), Keys.names()));
             } else if (!key.get().form().accepts(value.getValue())) {
-                String shown = Keys.formatValue(value.getKey(), value.getValue());
+                String displayValue = Keys.formatValue(value.getKey(), value.getValue());
                 throw configurationError(
                         file,
                         "%s is %s, not %s"
-                                .formatted(value.getKey(), key.get().form().description(), shown));
+                                .formatted(value.getKey(), key.get().form().description(), displayValue));
             }
         }
         if (!unknown.isEmpty()) {

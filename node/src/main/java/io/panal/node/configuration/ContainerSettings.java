@@ -20,13 +20,13 @@ import tools.jackson.databind.JsonNode;
 /// Defaults for containers, from the daemon's settings.
 final class ContainerSettings {
     /// Name resolution like the host's.
-    static final NamesPlan OF_HOST = NamesPlan.of("");
+    static final NamesPlan HOST_DNS = NamesPlan.of("");
 
-    private static final LogDriverOptions.ContainerMetadata SAMPLE =
+    private static final LogDriverOptions.ContainerMetadata SAMPLE_CONTAINER =
             new LogDriverOptions.ContainerMetadata("0".repeat(64), "name", "image", "id", Map.of(), List.of());
 
-    private static final String PATH = "path";
-    private static final String SHIM = "runtimeType";
+    private static final String RUNTIME_PATH_KEY = "path";
+    private static final String RUNTIME_TYPE_KEY = "runtimeType";
 
     private ContainerSettings() {}
 
@@ -36,7 +36,7 @@ final class ContainerSettings {
         return new ContainerDefaults(
                 parseLogOptions(configuration),
                 ulimits(configuration.value("default-ulimits")),
-                sharedMemory > 0 ? sharedMemory : ContainerDefaults.USUAL.sharedMemoryBytes(),
+                sharedMemory > 0 ? sharedMemory : ContainerDefaults.DEFAULT.sharedMemoryBytes(),
                 new ContainerDefaults.Flags(
                         configuration.isOn("init", false), configuration.isOn("no-new-privileges", false)),
                 resolvers,
@@ -48,8 +48,8 @@ final class ContainerSettings {
     private static List<Path> deviceDirectories(Configuration configuration) {
         List<String> named = configuration.list("cdi-spec-dirs");
         return named.isEmpty()
-                ? ContainerDefaults.USUAL.deviceDirectories()
-                : named.stream().filter(each -> !each.isBlank()).map(Path::of).toList();
+                ? ContainerDefaults.DEFAULT.deviceDirectories()
+                : named.stream().filter(directory -> !directory.isBlank()).map(Path::of).toList();
     }
 
     private static Runtimes runtimes(Configuration configuration) throws IOException {
@@ -69,8 +69,8 @@ final class ContainerSettings {
 
     /// A runtime is the path of a program or the name of a containerd shim.
     private static String parseRuntime(String name, JsonNode runtime) throws IOException {
-        String path = runtime.path(PATH).asString("");
-        String shim = runtime.path(SHIM).asString("");
+        String path = runtime.path(RUNTIME_PATH_KEY).asString("");
+        String shim = runtime.path(RUNTIME_TYPE_KEY).asString("");
         if (name.equals(Runtimes.RUNC)) {
             throw new IOException("runtimes: the name runc is reserved; give %s another name".formatted(runtime));
         }
@@ -82,7 +82,7 @@ final class ContainerSettings {
         for (Map.Entry<String, JsonNode> more : runtime.properties()) {
             boolean asksNothing =
                     more.getValue().isContainer() && more.getValue().isEmpty();
-            if (!List.of(PATH, SHIM).contains(more.getKey()) && !asksNothing) {
+            if (!List.of(RUNTIME_PATH_KEY, RUNTIME_TYPE_KEY).contains(more.getKey()) && !asksNothing) {
                 throw new IOException(
                         "runtimes: %s: %s is not supported: name a script that calls the program with what it needs"
                                 .formatted(name, more.getKey()));
@@ -94,13 +94,13 @@ final class ContainerSettings {
     /// Checks the log options at the start, so that a mistake does not first appear when a user creates a
     /// container.
     private static LogDriverOptions parseLogOptions(Configuration configuration) throws IOException {
-        var wish = new LogDriverOptions(configuration.text("log-driver").orElse(""), configuration.map("log-opts"));
+        var options = new LogDriverOptions(configuration.text("log-driver").orElse(""), configuration.map("log-opts"));
         try {
-            var _ = wish.plan(SAMPLE);
+            var _ = options.plan(SAMPLE_CONTAINER);
         } catch (ContainersException wrong) {
             throw new IOException("log-driver and log-opts: " + wrong.getMessage(), wrong);
         }
-        return wish;
+        return options;
     }
 
     private static List<ContainerLimits.Ulimit> ulimits(JsonNode named) throws IOException {
@@ -130,7 +130,7 @@ final class ContainerSettings {
                 throw new IOException("dns-search: %s is not a valid domain".formatted(domain));
             }
         }
-        return OF_HOST.withDns(
+        return HOST_DNS.withDns(
                 configuration.list("dns"), configuration.list("dns-search"), configuration.list("dns-opts"));
     }
 

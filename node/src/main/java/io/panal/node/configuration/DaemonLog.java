@@ -21,11 +21,11 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param level least level that is written
 /// @param isJson whether a line is an object with `time`, `level` and `msg`, like dockerd's `--log-format json`
 public record DaemonLog(Level level, boolean isJson) {
-    private static final Logger ALL = Logger.getLogger("");
+    private static final Logger ROOT_LOGGER = Logger.getLogger("");
     /// Kept in a field, because the logging system drops loggers without references.
-    private static final Logger PANAL = Logger.getLogger("io.panal");
+    private static final Logger PANAL_LOGGER = Logger.getLogger("io.panal");
 
-    private static final Path ERROR_OUTPUT = Path.of("/proc/self/fd/2");
+    private static final Path STDERR = Path.of("/proc/self/fd/2");
 
     /// @throws IOException if the level or the format is unknown
     static DaemonLog of(Configuration configuration) throws IOException {
@@ -48,15 +48,15 @@ public record DaemonLog(Level level, boolean isJson) {
 
     /// Applies this to the whole process. Libraries log at INFO and above at most.
     public void apply() {
-        for (Handler handler : ALL.getHandlers()) {
-            ALL.removeHandler(handler);
+        for (Handler handler : ROOT_LOGGER.getHandlers()) {
+            ROOT_LOGGER.removeHandler(handler);
         }
         Handler handler = new ConsoleHandler();
         handler.setLevel(Level.ALL);
         handler.setFormatter(isJson ? new JsonFormatter() : isJournal() ? new JournalFormatter() : new TextFormatter());
-        ALL.addHandler(handler);
-        ALL.setLevel(level.intValue() < Level.INFO.intValue() ? Level.INFO : level);
-        PANAL.setLevel(level);
+        ROOT_LOGGER.addHandler(handler);
+        ROOT_LOGGER.setLevel(level.intValue() < Level.INFO.intValue() ? Level.INFO : level);
+        PANAL_LOGGER.setLevel(level);
     }
 
     /// Whether standard error leads to systemd's journal, which adds its own time. Source: systemd.exec(5).
@@ -66,8 +66,8 @@ public record DaemonLog(Level level, boolean isJson) {
             return !named.isEmpty()
                     && named.equals("%s:%s"
                             .formatted(
-                                    Files.getAttribute(ERROR_OUTPUT, "unix:dev"),
-                                    Files.getAttribute(ERROR_OUTPUT, "unix:ino")));
+                                    Files.getAttribute(STDERR, "unix:dev"),
+                                    Files.getAttribute(STDERR, "unix:ino")));
         } catch (IOException _) {
             return false;
         }

@@ -40,14 +40,14 @@ public record DaemonOptions(
                         Path.of(configuration.text("data-root").orElse("/var/lib/panal")),
                         run,
                         configuration.text("pidfile").map(Path::of),
-                        ContainerSettings.cgroupParent(configuration).orElse(ContainersSettings.CGROUP)),
+                        ContainerSettings.cgroupParent(configuration).orElse(ContainersSettings.DEFAULT_CGROUP)),
                 ListenerSettings.sockets(configuration, run),
                 RegistrySettings.registries(configuration),
                 names,
                 ContainerSettings.defaults(
                         configuration,
-                        names.equals(ContainerSettings.OF_HOST)
-                                ? ContainerDefaults.USUAL.resolvers()
+                        names.equals(ContainerSettings.HOST_DNS)
+                                ? ContainerDefaults.DEFAULT.resolvers()
                                 : run.resolve("resolv.conf")),
                 NetworkSettings.defaults(configuration),
                 configuration.isOn("ip-forward-no-drop", false),

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /// Reads the settings of the API's sockets.
 final class ListenerSettings {
     private static final Pattern ADDRESS = Pattern.compile("(unix|tcp|fd)://(.*)");
-    private static final Pattern SOCKET = Pattern.compile("\\[?([^\\[\\]]*?)]?:([0-9]{1,5})");
+    private static final Pattern HOST_AND_PORT = Pattern.compile("\\[?([^\\[\\]]*?)]?:([0-9]{1,5})");
     private static final List<String> TLS_FILES = List.of("tlscacert", "tlscert", "tlskey");
 
     private ListenerSettings() {}
@@ -35,7 +35,7 @@ final class ListenerSettings {
         if (text.isEmpty()) {
             return Optional.empty();
         }
-        Matcher address = SOCKET.matcher(text.get());
+        Matcher address = HOST_AND_PORT.matcher(text.get());
         if (!address.matches()) {
             throw new IOException(
                     "metrics-addr: %s is not an address with a port, such as 127.0.0.1:9323".formatted(text.get()));
@@ -49,7 +49,7 @@ final class ListenerSettings {
     }
 
     /// Completes an address like dockerd: with the default socket, and with port 2376, or 2375 without TLS.
-    private static String normalizeHost(String text, Path run, boolean isSafe) throws IOException {
+    private static String normalizeHost(String text, Path run, boolean usesTls) throws IOException {
         Matcher address = ADDRESS.matcher(text);
         if (!address.matches()) {
             throw new IOException(
@@ -59,7 +59,7 @@ final class ListenerSettings {
         return switch (address.group(1)) {
             case "unix" -> where.isEmpty() ? defaultSocket(run) : text;
             case "tcp" -> {
-                String complete = where.matches(".*:[0-9]{1,5}") ? where : where + ":" + (isSafe ? 2376 : 2375);
+                String complete = where.matches(".*:[0-9]{1,5}") ? where : where + ":" + (usesTls ? 2376 : 2375);
                 yield "tcp://" + (complete.startsWith(":") ? "0.0.0.0" + complete : complete);
             }
             default -> text;

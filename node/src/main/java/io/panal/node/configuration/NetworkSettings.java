@@ -13,8 +13,8 @@ import tools.jackson.databind.JsonNode;
 
 /// Reads the settings of this host's own networks.
 final class NetworkSettings {
-    private static final int LEAST_MTU = 68;
-    private static final int LARGEST_MTU = 65_535;
+    private static final int MTU_MIN = 68;
+    private static final int MTU_MAX = 65_535;
 
     private NetworkSettings() {}
 
@@ -45,12 +45,12 @@ final class NetworkSettings {
     }
 
     private static NetworkDefaults.Traffic traffic(Configuration configuration) throws IOException {
-        NetworkDefaults.Traffic usual = NetworkDefaults.Traffic.DOCKER;
+        NetworkDefaults.Traffic defaults = NetworkDefaults.Traffic.DOCKER;
         int mtu = configuration.value("mtu").asInt(0);
-        if (mtu != 0 && (mtu < LEAST_MTU || mtu > LARGEST_MTU)) {
-            throw new IOException("mtu: %d is not between %d and %d".formatted(mtu, LEAST_MTU, LARGEST_MTU));
+        if (mtu != 0 && (mtu < MTU_MIN || mtu > MTU_MAX)) {
+            throw new IOException("mtu: %d is not between %d and %d".formatted(mtu, MTU_MIN, MTU_MAX));
         }
-        String published = configuration.text("ip").orElse(usual.published());
+        String published = configuration.text("ip").orElse(defaults.published());
         if (!published.matches("[0-9]{1,3}(\\.[0-9]{1,3}){3}")) {
             throw new IOException("ip: %s is not an IPv4 address".formatted(published));
         }
@@ -58,7 +58,7 @@ final class NetworkSettings {
                 configuration.isOn("icc", true),
                 configuration.isOn("ip-masq", true),
                 published,
-                mtu == 0 ? usual.mtu() : mtu);
+                mtu == 0 ? defaults.mtu() : mtu);
     }
 
     /// Reads the bridge's address with its subnet, and the range for containers; either may be set alone.

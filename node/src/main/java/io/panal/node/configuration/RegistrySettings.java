@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /// Reads the settings for pulling images.
 final class RegistrySettings {
-    private static final Pattern RANGE = Pattern.compile(
+    private static final Pattern CIDR = Pattern.compile(
             "((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])(\\.(?!/)|(?=/))){4}/(3[0-2]|[12]?[0-9])|[0-9a-fA-F]*:[0-9a-fA-F:]*:[0-9a-fA-F]*/(12[0-8]|1[01][0-9]|[1-9]?[0-9])");
 
     private RegistrySettings() {}
@@ -30,13 +30,13 @@ final class RegistrySettings {
     }
 
     private static ImageBudget parseImageBudget(Configuration configuration) throws IOException {
-        ImageBudget usual = ImageBudget.DEFAULT;
-        long percent = configuration.value("image-gc-disk-percent").asLong(usual.diskPercent());
+        ImageBudget defaults = ImageBudget.DEFAULT;
+        long percent = configuration.value("image-gc-disk-percent").asLong(defaults.diskPercent());
         if (percent < 1 || percent > 100) {
             throw new IOException("image-gc-disk-percent: %d is not between 1 and 100".formatted(percent));
         }
         Optional<String> age = configuration.text("image-gc-min-age");
-        Optional<Duration> minimumAge = age.isEmpty() ? Optional.of(usual.minimumAge()) : Durations.parse(age.get());
+        Optional<Duration> minimumAge = age.isEmpty() ? Optional.of(defaults.minimumAge()) : Durations.parse(age.get());
         if (minimumAge.filter(Duration::isPositive).isEmpty()) {
             throw new IOException(
                     "image-gc-min-age: \"%s\" is not a positive duration, such as 5m".formatted(age.orElse("")));
@@ -44,7 +44,7 @@ final class RegistrySettings {
         return new ImageBudget(
                 configuration.has("image-gc-max-unused")
                         ? configuration.bytes("image-gc-max-unused")
-                        : usual.unusedBytes(),
+                        : defaults.unusedBytes(),
                 (int) percent,
                 minimumAge.orElseThrow());
     }
@@ -53,7 +53,7 @@ final class RegistrySettings {
         List<String> named = new ArrayList<>();
         for (String text : configuration.list("insecure-registries")) {
             String name = text.replaceFirst("^https?://", "");
-            if (name.contains("/") && !RANGE.matcher(name).matches()) {
+            if (name.contains("/") && !CIDR.matcher(name).matches()) {
                 throw new IOException(
                         "--insecure-registry %s: write a host (registry.example.com:5000) or a range (10.0.0.0/8)"
                                 .formatted(text));

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// The daemon's present settings; reloads its file while it runs.
 public final class ReloadableSettings {
-    private final Configuration.CommandLine asked;
+    private final Configuration.CommandLine commandLine;
     private volatile Configuration configuration;
     private volatile DaemonOptions options;
     private volatile DaemonLog log;
@@ -14,9 +14,9 @@ public final class ReloadableSettings {
     /// Reads and checks all settings; changes nothing.
     ///
     /// @throws IOException with a message for the user
-    public ReloadableSettings(Configuration.CommandLine asked) throws IOException {
-        this.asked = asked;
-        configuration = asked.read();
+    public ReloadableSettings(Configuration.CommandLine commandLine) throws IOException {
+        this.commandLine = commandLine;
+        configuration = commandLine.read();
         options = DaemonOptions.of(configuration);
         log = DaemonLog.of(configuration);
     }
@@ -43,7 +43,7 @@ public final class ReloadableSettings {
     ///
     /// @throws IOException if the file is invalid; the settings then stay as they were
     public synchronized Changes reload() throws IOException {
-        Configuration read = asked.read();
+        Configuration read = commandLine.read();
         DaemonOptions others = DaemonOptions.of(read);
         DaemonLog otherLog = DaemonLog.of(read);
         List<String> changed = configuration.differences(read).stream()

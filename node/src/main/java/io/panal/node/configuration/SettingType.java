@@ -35,11 +35,11 @@ public enum SettingType {
     OBJECT("map", "an object, as {\"name\": ...}");
 
     private final String flagType;
-    private final String told;
+    private final String description;
 
-    SettingType(String flagType, String told) {
+    SettingType(String flagType, String description) {
         this.flagType = flagType;
-        this.told = told;
+        this.description = description;
     }
 
     /// Name of the type on the command line, such as `int` or `list`; empty for a switch.
@@ -49,7 +49,7 @@ public enum SettingType {
 
     /// Description for an error message.
     String description() {
-        return told;
+        return description;
     }
 
     boolean accepts(JsonNode value) {
@@ -125,22 +125,22 @@ public enum SettingType {
         return pool;
     }
 
-    private void putEntry(ObjectNode named, String word) {
-        int equals = word.indexOf('=');
-        String name = equals < 0 ? word : word.substring(0, equals);
-        String value = equals < 0 ? "" : word.substring(equals + 1);
+    private void putEntry(ObjectNode object, String flagValue) {
+        int equals = flagValue.indexOf('=');
+        String name = equals < 0 ? flagValue : flagValue.substring(0, equals);
+        String value = equals < 0 ? "" : flagValue.substring(equals + 1);
         switch (this) {
-            case SWITCHES -> named.put(name, value.isEmpty() || Booleans.isTrue(value));
-            case ULIMITS -> named.set(name, parseUlimit(name, value));
+            case SWITCHES -> object.put(name, value.isEmpty() || Booleans.isTrue(value));
+            case ULIMITS -> object.set(name, parseUlimit(name, value));
             case DRIVER_OPTIONS -> {
                 String[] option = value.split("=", 2);
                 if (option.length < 2) {
                     throw new IllegalArgumentException("it is written DRIVER=OPTION=VALUE");
                 }
-                named.withObjectProperty(name).put(option[0], option[1]);
+                object.withObjectProperty(name).put(option[0], option[1]);
             }
-            case OBJECT -> named.putObject(name).put("path", value);
-            case SWITCH, NUMBER, SIZE, TEXT, LIST, MAP, POOLS -> named.put(name, value);
+            case OBJECT -> object.putObject(name).put("path", value);
+            case SWITCH, NUMBER, SIZE, TEXT, LIST, MAP, POOLS -> object.put(name, value);
         }
     }
 

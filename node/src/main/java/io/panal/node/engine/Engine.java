@@ -292,11 +292,11 @@ public final class Engine implements Handler, AutoCloseable {
         createHandler(gate::admitAdministrator, this::dispatch).handle(exchange);
     }
 
-    private Handler createHandler(Router.Interceptor door, Router.Interceptor inside) {
+    private Handler createHandler(Router.Interceptor accessControl, Router.Interceptor dispatcher) {
         return exchange -> router.handle(
                 exchange,
-                (route, call, endpoint) -> door.intercept(
-                        route, call, allowed -> respond(allowed, admitted -> inside.intercept(route, admitted, endpoint))));
+                (route, call, endpoint) -> accessControl.intercept(
+                        route, call, allowed -> respond(allowed, admitted -> dispatcher.intercept(route, admitted, endpoint))));
     }
 
     private void dispatch(String route, Call call, Endpoint endpoint) throws IOException {

@@ -88,14 +88,14 @@ final class AlertSender {
         }
     }
 
-    /// @param remembered what the plan counts as sent
-    private Optional<String> deliver(Receiver receiver, AlertMessage message, AlertMessage remembered)
+    /// @param recordedMessage what the plan counts as sent
+    private Optional<String> deliver(Receiver receiver, AlertMessage message, AlertMessage recordedMessage)
             throws InterruptedException {
         byte[] body = message.body(
                 receiver.format(), role.view().cluster().orElseThrow().id(), Instant.now());
         Optional<AlertPlan.Failure> failure = Webhooks.send(receiver, body);
         if (failure.isEmpty()) {
-            plan.onDelivered(remembered, Instant.now(), uptime.elapsed());
+            plan.onDelivered(recordedMessage, Instant.now(), uptime.elapsed());
             return Optional.empty();
         }
         plan.onDeliveryFailed(message, failure.get(), uptime.elapsed());

@@ -43,7 +43,7 @@ sealed interface HealthRequest {
 
     interface LeaderTransport {
         /// @return empty if there is no leader
-        Optional<byte[]> send(byte[] question) throws IOException, InterruptedException;
+        Optional<byte[]> send(byte[] request) throws IOException, InterruptedException;
     }
 
     /// @return empty if there is no leader
@@ -71,19 +71,19 @@ sealed interface HealthRequest {
     }
 
     /// At the leader: responds in the form in which it was asked.
-    static byte[] respond(byte[] request, Function<HealthRequest, Reply> leader) {
+    static byte[] respond(byte[] request, Function<HealthRequest, Reply> handler) {
         HealthRequest question;
         try {
             question = Codec.BINARY.read(request, HealthRequest.class);
         } catch (Codec.Malformed _) {
             String text = new String(request, UTF_8);
             if (text.startsWith("/")) {
-                return leader.apply(new ShowScaling(new Id<>(text.substring(1))))
+                return handler.apply(new ShowScaling(new Id<>(text.substring(1))))
                         .scaling()
                         .getBytes(UTF_8);
             }
             question = text.isEmpty() ? new ListProblems() : new TestReceiver(text);
         }
-        return Codec.BINARY.write(leader.apply(question));
+        return Codec.BINARY.write(handler.apply(question));
     }
 }

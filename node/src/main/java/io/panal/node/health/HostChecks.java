@@ -43,18 +43,18 @@ final class HostChecks implements AutoCloseable {
 
     private final ConditionHistory history = new ConditionHistory();
     private final Stopwatch uptime = Stopwatch.start();
-    private final Semaphore asked = new Semaphore(0);
-    private final ChangeSignal looked = new ChangeSignal();
-    private final Set<Kind> failing = EnumSet.noneOf(Kind.class);
+    private final Semaphore checkRequests = new Semaphore(0);
+    private final ChangeSignal checksFinished = new ChangeSignal();
+    private final Set<Kind> failingChecks = EnumSet.noneOf(Kind.class);
     private final Map<Kind, Check> checks;
-    private final Runnable changed;
+    private final Runnable onChange;
     private final Thread thread = LastingThreads.platform("checks").unstarted(this::run);
     private final Thread carriers = LastingThreads.platform("carriers").unstarted(SpareCarriers::monitor);
     private volatile List<Condition> conditions = List.of();
 
-    HostChecks(Map<Kind, Check> checks, Runnable changed) {
+    HostChecks(Map<Kind, Check> checks, Runnable onChange) {
         this.checks = checks;
-        this.changed = changed;
+        this.onChange = onChange;
     }
 
     void start() {
@@ -68,20 +68,20 @@ final class HostChecks implements AutoCloseable {
     }
 
     void requestCheck() {
-        asked.release();
+        checkRequests.release();
     }
 
     /// Waits some seconds for the end of the next look.
     void checkAndWait() throws InterruptedException {
-        long seen = looked.count();
+        long seen = checksFinished.count();
         requestCheck();
-        boolean _ = looked.await(seen, REFRESH_TIMEOUT);
+        boolean _ = checksFinished.await(seen, REFRESH_TIMEOUT);
     }
 
     private void run() {
         try {
             while (true) {
-                asked.drainPermits();
+                checkRequests.drainPermits();
                 List<Condition> found = new ArrayList<>();
                 checks.forEach((kind, check) -> found.addAll(runCheck(kind, check)));
                 if (Thread.currentThread().isInterrupted()) {
@@ -92,7 +92,7 @@ final class HostChecks implements AutoCloseable {
                                 ? List.of()
                                 : history.update(found, Instant.now(), uptime.elapsed()));
                 boolean isWell = found.stream().allMatch(condition -> condition.severity() == Severity.NOTE);
-                boolean _ = asked.tryAcquire(
+                boolean _ = checkRequests.tryAcquire(
                         (isWell ? HEALTHY_INTERVAL : FAULTY_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException _) {
@@ -104,10 +104,10 @@ final class HostChecks implements AutoCloseable {
     private List<Condition> runCheck(Kind kind, Check check) {
         try (var _ = StallMonitor.begin("checks", "the check of " + kind.word(), CHECK_LIMIT)) {
             List<Condition> found = check.run();
-            failing.remove(kind);
+            failingChecks.remove(kind);
             return found;
         } catch (IOException | RuntimeException failed) {
-            return failing.add(kind)
+            return failingChecks.add(kind)
                     ? List.of()
                     : List.of(Condition.warning(
                             kind,
@@ -126,9 +126,9 @@ final class HostChecks implements AutoCloseable {
                     .forEach(fresh -> LOG.log(
                             WARNING, () -> "condition began kind=%s cause=%s".formatted(fresh.key(), fresh.cause())));
             without(before, next).forEach(gone -> LOG.log(INFO, () -> "condition ended kind=" + gone.key()));
-            changed.run();
+            onChange.run();
         }
-        looked.signal();
+        checksFinished.signal();
     }
 
     private static Stream<Condition> without(List<Condition> all, List<Condition> others) {

@@ -25,20 +25,20 @@ import java.util.function.Supplier;
 final class LeaderHealth {
 
     /// A list of a large swarm is used for so many times as long as it took to make.
-    private static final int REUSE = 10;
+    private static final int CACHE_TIME_FACTOR = 10;
     /// A quicker list is always made again.
     private static final Duration CACHE_THRESHOLD = Duration.ofMillis(200);
 
     /// So many tasks, or list entries in specs, explain a slow list better than a busy host does.
-    private static final int LARGE_SWARM = 10_000;
+    private static final int LARGE_SWARM_SIZE = 10_000;
 
     private record SenderKey(long term, Id<Secret> receiver) {}
 
     private final ManagerRole role;
     private final Supplier<List<Condition>> leaderConditions;
     private final Map<SenderKey, AlertSender> senders = new ConcurrentHashMap<>();
-    private List<Problem> listed = List.of();
-    private Deadline reused = Deadline.after(Duration.ZERO);
+    private List<Problem> cachedProblems = List.of();
+    private Deadline cacheExpiry = Deadline.after(Duration.ZERO);
 
     LeaderHealth(ManagerRole role, Supplier<List<Condition>> leaderConditions) {
         this.role = role;
@@ -72,20 +72,20 @@ final class LeaderHealth {
     }
 
     private synchronized List<Problem> problems() {
-        Observation seen = role.observe();
-        if (reused.isOver()) {
-            Stopwatch took = Stopwatch.start();
-            listed = Problems.of(seen);
-            boolean isCostly = took.hasReached(CACHE_THRESHOLD)
-                    && (seen.view().tasks().size() > LARGE_SWARM
-                            || seen.view().footprints().total().values() > LARGE_SWARM);
-            reused = Deadline.after(isCostly ? took.elapsed().multipliedBy(REUSE) : Duration.ZERO);
+        Observation observation = role.observe();
+        if (cacheExpiry.isOver()) {
+            Stopwatch stopwatch = Stopwatch.start();
+            cachedProblems = Problems.of(observation);
+            boolean isCostly = stopwatch.hasReached(CACHE_THRESHOLD)
+                    && (observation.view().tasks().size() > LARGE_SWARM_SIZE
+                            || observation.view().footprints().total().values() > LARGE_SWARM_SIZE);
+            cacheExpiry = Deadline.after(isCostly ? stopwatch.elapsed().multipliedBy(CACHE_TIME_FACTOR) : Duration.ZERO);
         }
-        return seen.view()
+        return observation.view()
                 .nodes()
-                .find(seen.leader())
-                .map(self -> Problems.withLocalConditions(listed, Problem.Subject.of(self), leaderConditions.get()))
-                .orElse(listed);
+                .find(observation.leader())
+                .map(self -> Problems.withLocalConditions(cachedProblems, Problem.Subject.of(self), leaderConditions.get()))
+                .orElse(cachedProblems);
     }
 
     /// Does not block.
@@ -98,12 +98,12 @@ final class LeaderHealth {
         }
     }
 
-    private AlertSender ensureSender(SenderKey duty, Secret secret) {
-        return senders.computeIfAbsent(duty, _ -> {
-            var sender = new AlertSender(role, duty.term(), secret, this::problems);
+    private AlertSender ensureSender(SenderKey key, Secret secret) {
+        return senders.computeIfAbsent(key, _ -> {
+            var sender = new AlertSender(role, key.term(), secret, this::problems);
             LastingThreads.virtual("alerts").start(() -> {
                 sender.run();
-                senders.remove(duty);
+                senders.remove(key);
                 startMissingSenders();
             });
             return sender;

@@ -56,39 +56,39 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     /// Longer than an election.
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(4);
 
-    private static final Duration TEST_TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration TEST_ALERT_TIMEOUT = Duration.ofSeconds(40);
     /// Work that stands still for so long ends the daemon, unless its length depends on the host's data.
     private static final Duration FATAL_STALL = Duration.ofMinutes(10);
 
     private final MovingAddresses addresses;
-    private final Consumer<String> broken;
-    private final ConditionHistory standing = new ConditionHistory();
+    private final Consumer<String> onFatalError;
+    private final ConditionHistory membershipHistory = new ConditionHistory();
     private final Stopwatch uptime = Stopwatch.start();
     private volatile Optional<Monitors> running = Optional.empty();
-    private volatile Surroundings around = Surroundings.NONE;
+    private volatile Surroundings surroundings = Surroundings.NONE;
 
-    private volatile Supplier<List<Condition>> ofEngine = List::of;
+    private volatile Supplier<List<Condition>> engineConditions = List::of;
     private volatile Runnable usersChanged = () -> {};
 
     private record Monitors(SwarmNode node, HostChecks checks, DiskWatch disks, CpuWatch cpus) {}
 
-    /// @param broken ends the process
-    public NodeHealth(MovingAddresses addresses, Consumer<String> broken) {
+    /// @param onFatalError ends the process
+    public NodeHealth(MovingAddresses addresses, Consumer<String> onFatalError) {
         this.addresses = addresses;
-        this.broken = broken;
+        this.onFatalError = onFatalError;
     }
 
     public void start(WatchedHost host, SwarmNode node) {
-        host.proxy().watchSwarmContact(node::session, () -> around);
+        host.proxy().watchSwarmContact(node::session, () -> surroundings);
         var directories = host.options().directories();
         var disks = new DiskWatch(host.containers(), directories.data(), directories.run());
-        var processors = new CpuWatch(host.containers(), directories.cgroupParent());
-        var all = host.checks(node, () -> around, disks, processors);
-        all.put(Kind.DAEMON, () -> ofEngine.get());
+        var cpus = new CpuWatch(host.containers(), directories.cgroupParent());
+        var all = host.checks(node, () -> surroundings, disks, cpus);
+        all.put(Kind.DAEMON, () -> engineConditions.get());
         var checks = new HostChecks(all, node::reportConditions);
-        running = Optional.of(new Monitors(node, checks, disks, processors));
+        running = Optional.of(new Monitors(node, checks, disks, cpus));
         checks.start();
-        addresses.start(() -> node.session() == NodeFacts.Session.OPEN, () -> around, node::reportConditions);
+        addresses.start(() -> node.session() == NodeFacts.Session.OPEN, () -> surroundings, node::reportConditions);
     }
 
     @Override
@@ -103,10 +103,10 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     /// The engine is made after the checks have begun.
     ///
-    /// @param changed called when the users of a manager's state may have changed; must not block
-    public void watchEngine(Supplier<List<Condition>> conditions, Runnable changed) {
-        ofEngine = conditions;
-        usersChanged = changed;
+    /// @param onUsersChanged called when the users of a manager's state may have changed; must not block
+    public void watchEngine(Supplier<List<Condition>> conditions, Runnable onUsersChanged) {
+        engineConditions = conditions;
+        usersChanged = onUsersChanged;
     }
 
     @Override
@@ -127,17 +127,17 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     private Condition conditionOf(StallMonitor.Stall late) {
         if (late.longest().compareTo(FATAL_STALL) > 0
                 && !List.of("membership", "checks").contains(late.worker())) {
-            broken.accept("%s: %s has taken %s".formatted(late.worker(), late.operation(), late.longest()));
+            onFatalError.accept("%s: %s has taken %s".formatted(late.worker(), late.operation(), late.longest()));
         }
         long seconds = late.limit().toSeconds();
         Condition found = switch (late.worker()) {
-            case ManagerRuntime.ACTOR ->
+            case ManagerRuntime.ACTOR_WORKER ->
                 Condition.critical(
                         Kind.LEADER,
                         "a turn of the leader takes more than %d s, and no task is started or replaced until it ends or another manager leads"
                                 .formatted(seconds),
                         "undo the last large change, or give the managers more CPUs and memory; that manager's log says where it works. `systemctl restart panal` there ends the turn");
-            case ManagerRuntime.COMMITS ->
+            case ManagerRuntime.COMMIT_WORKER ->
                 Condition.critical(
                         Kind.LEADER,
                         "a change takes more than %d s to reach the disks of most managers".formatted(seconds),
@@ -153,7 +153,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     @Override
     public void onSurroundingsChanged(Surroundings next) {
-        around = next;
+        surroundings = next;
         running.ifPresent(started -> started.checks().requestCheck());
     }
 
@@ -177,24 +177,24 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         }
         SwarmStanding _ = started.node().standing();
         var self = new Problem.Subject("node", started.node().membership().nodeId(), NodeDescription.hostname());
-        Optional<ManagerRole> asked = votingManager(started.node());
-        Optional<List<Problem>> ofSwarm = asked.isEmpty() ? Optional.empty() : fetchSwarmProblems(asked.get());
-        List<Condition> ofRole = List.of();
-        if (ofSwarm.isEmpty()) {
-            ofRole = membershipConditions(
-                    started.node(), asked.isPresent() && votingManager(started.node()).isPresent() ? asked : Optional.empty());
+        Optional<ManagerRole> votingRole = votingManager(started.node());
+        Optional<List<Problem>> swarmProblems = votingRole.isEmpty() ? Optional.empty() : fetchSwarmProblems(votingRole.get());
+        List<Condition> roleConditions = List.of();
+        if (swarmProblems.isEmpty()) {
+            roleConditions = membershipConditions(
+                    started.node(), votingRole.isPresent() && votingManager(started.node()).isPresent() ? votingRole : Optional.empty());
         }
-        synchronized (standing) {
-            ofRole = standing.update(ofRole, Instant.now(), uptime.elapsed());
+        synchronized (membershipHistory) {
+            roleConditions = membershipHistory.update(roleConditions, Instant.now(), uptime.elapsed());
         }
-        return ofSwarm.isPresent()
-                ? new Diagnosis("swarm", self, Problems.withLocalConditions(ofSwarm.get(), self, conditions()))
+        return swarmProblems.isPresent()
+                ? new Diagnosis("swarm", self, Problems.withLocalConditions(swarmProblems.get(), self, conditions()))
                 : new Diagnosis(
                         "node",
                         self,
                         Problems.ofNode(
                                 self,
-                                Stream.concat(conditions().stream(), ofRole.stream())
+                                Stream.concat(conditions().stream(), roleConditions.stream())
                                         .toList()));
     }
 
@@ -241,10 +241,10 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
             case "pending" -> Optional.of("it is joining a swarm, and no manager has admitted it yet");
             default -> node.problem();
         };
-        String cure = membership.state().equals("locked")
+        String remedy = membership.state().equals("locked")
                 ? "run `docker swarm unlock`"
                 : "see \"Membership\" in the manual, or for a damaged file \"Repair a damaged node\" in the manual";
-        return reason.map(cause -> List.of(Condition.critical(Kind.MEMBERSHIP, cause, cure)))
+        return reason.map(cause -> List.of(Condition.critical(Kind.MEMBERSHIP, cause, remedy)))
                 .orElse(List.of());
     }
 
@@ -289,15 +289,15 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         SwarmNode node = running.orElseThrow().node();
         View _ = node.view();
         Optional<ManagerRole> role = node.manager();
-        Optional<HealthRequest.Reply> given = role.isEmpty()
+        Optional<HealthRequest.Reply> reply = role.isEmpty()
                 ? Optional.empty()
                 : question.sendTo(request -> role.get().queryLeaderHealth(request, timeout));
-        return given.orElseThrow(() -> new HttpRefusal(503, Responses.NO_LEADER.why()));
+        return reply.orElseThrow(() -> new HttpRefusal(503, Responses.NO_LEADER.why()));
     }
 
     @Override
     public void testAlert(String receiver) throws IOException, InterruptedException {
-        String error = askLeader(new HealthRequest.TestReceiver(receiver), TEST_TIMEOUT)
+        String error = askLeader(new HealthRequest.TestReceiver(receiver), TEST_ALERT_TIMEOUT)
                 .error();
         if (!error.isEmpty()) {
             throw new HttpRefusal(502, error);

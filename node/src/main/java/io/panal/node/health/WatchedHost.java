@@ -32,10 +32,10 @@ import java.util.stream.Stream;
 /// The parts of this host that are checked, and the checks that none of them has itself.
 public record WatchedHost(DaemonOptions options, Containers containers, Dataplane dataplane, HttpsProxy proxy) {
     /// A backup pauses a task too, for seconds.
-    private static final Duration PAUSE = Duration.ofMinutes(1);
+    private static final Duration PAUSE_WARNING_DELAY = Duration.ofMinutes(1);
 
     Map<Kind, HostChecks.Check> checks(
-            SwarmNode node, Supplier<Surroundings> around, DiskWatch disks, CpuWatch processors) {
+            SwarmNode node, Supplier<Surroundings> surroundings, DiskWatch disks, CpuWatch cpus) {
         var reserve = new HostReserve(
                 new CgroupShares(), options.directories().cgroupParent(), options.reservedMemoryBytes(), this::tenants);
         Map<Kind, HostChecks.Check> checks = new LinkedHashMap<>();
@@ -47,7 +47,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                         .toList());
         checks.put(
                 Kind.PROCESSES,
-                () -> Stream.concat(reserve.reconcilePidLimit().stream(), processors.check().stream())
+                () -> Stream.concat(reserve.reconcilePidLimit().stream(), cpus.check().stream())
                         .toList());
         HostChecks.Check runtime = containers.runtimeWatch()::check;
         Map<String, Deadline> pauses = new HashMap<>();
@@ -62,7 +62,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                         .flatMap(List::stream)
                         .toList());
         checks.put(Kind.VOLUMES, disks::checkMounts);
-        checks.put(Kind.CLOCK, () -> checkClockSkew(around.get().clockAhead()));
+        checks.put(Kind.CLOCK, () -> checkClockSkew(surroundings.get().clockAhead()));
         checks.put(Kind.CERTIFICATES, () -> checkCertificates(node));
         checks.put(
                 Kind.PORTS,
@@ -76,24 +76,24 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         checks.put(Kind.SERVICES, proxy::closedPublishedPorts);
         checks.put(Kind.ROUTES, this::checkRoutes);
         var probes = new PeerProbes();
-        checks.put(Kind.PEERS, () -> probes.check(around.get()));
+        checks.put(Kind.PEERS, () -> probes.check(surroundings.get()));
         return checks;
     }
 
     /// A paused task counts as running, and its health is not checked.
     ///
-    /// @param known when each pause becomes a problem, by the container's name
-    private Stream<Condition> checkPausedTasks(Map<String, Deadline> known) {
+    /// @param deadlines when each pause becomes a problem, by the container's name
+    private Stream<Condition> checkPausedTasks(Map<String, Deadline> deadlines) {
         List<String> names = containers.list().stream()
                 .filter(container -> container.isOfTask()
                         && container.state() instanceof ContainerState.Running running
                         && running.paused())
                 .map(container -> container.plan().name())
                 .toList();
-        known.keySet().retainAll(names);
+        deadlines.keySet().retainAll(names);
         return names.stream()
                 .filter(name ->
-                        known.computeIfAbsent(name, _ -> Deadline.after(PAUSE)).isOver())
+                        deadlines.computeIfAbsent(name, _ -> Deadline.after(PAUSE_WARNING_DELAY)).isOver())
                 .map(name -> Condition.warning(
                                 Kind.RUNTIME, "task %s is paused".formatted(name), Remedy.UNPAUSE.text(name))
                         .withSubject("paused " + name));

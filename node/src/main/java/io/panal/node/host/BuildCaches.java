@@ -24,14 +24,14 @@ import java.util.concurrent.locks.ReentrantLock;
 ///
 /// A new cache is filled under a temporary name, so that an existing one is always complete. Thread-safe.
 public final class BuildCaches {
-    private static final String NEW = "new-";
-    private static final int ALONE = -1;
+    private static final String TEMPORARY_PREFIX = "new-";
+    private static final int EXCLUSIVE = -1;
 
     private final Path root;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition freed = lock.newCondition();
-    /// How many builds use each cache; [#ALONE] for exclusive use.
-    private final Map<String, Integer> users = new HashMap<>();
+    /// How many builds use each cache; [#EXCLUSIVE] for exclusive use.
+    private final Map<String, Integer> useCounts = new HashMap<>();
 
     /// @param root created with the first cache
     public BuildCaches(Path root) {
@@ -57,8 +57,8 @@ public final class BuildCaches {
         @Override
         public void close() {
             try (var _ = HeldLock.lock(lock)) {
-                users.merge(name, ALONE, (now, _) -> now <= 1 ? 0 : now - 1);
-                users.remove(name, 0);
+                useCounts.merge(name, EXCLUSIVE, (now, _) -> now <= 1 ? 0 : now - 1);
+                useCounts.remove(name, 0);
                 freed.signalAll();
             }
         }
@@ -83,37 +83,37 @@ public final class BuildCaches {
         try (var _ = HeldLock.lockInterruptibly(lock)) {
             String claimed = name;
             if (sharing == Build.Sharing.PRIVATE) {
-                for (int i = 1; users.containsKey(claimed); i++) {
+                for (int i = 1; useCounts.containsKey(claimed); i++) {
                     claimed = name + "-" + i;
                 }
             }
             while (sharing == Build.Sharing.SHARED
-                    ? users.getOrDefault(claimed, 0) == ALONE
-                    : users.containsKey(claimed)) {
+                    ? useCounts.getOrDefault(claimed, 0) == EXCLUSIVE
+                    : useCounts.containsKey(claimed)) {
                 freed.await();
             }
-            users.put(claimed, sharing == Build.Sharing.SHARED ? users.getOrDefault(claimed, 0) + 1 : ALONE);
+            useCounts.put(claimed, sharing == Build.Sharing.SHARED ? useCounts.getOrDefault(claimed, 0) + 1 : EXCLUSIVE);
             return claimed;
         }
     }
 
-    private void createCache(Build.Mount.Cache requested, Path place) throws IOException {
-        Path begun = Files.createDirectories(root.resolve(NEW + UUID.randomUUID()));
+    private void createCache(Build.Mount.Cache requested, Path directory) throws IOException {
+        Path temporary = Files.createDirectories(root.resolve(TEMPORARY_PREFIX + UUID.randomUUID()));
         try {
-            requested.fill().populate(begun);
-            Files.setAttribute(begun, "unix:uid", (int) requested.access().user());
-            Files.setAttribute(begun, "unix:gid", (int) requested.access().group());
-            Files.setAttribute(begun, "unix:mode", requested.access().mode());
-            if (!Files.exists(place)) {
+            requested.fill().populate(temporary);
+            Files.setAttribute(temporary, "unix:uid", (int) requested.access().user());
+            Files.setAttribute(temporary, "unix:gid", (int) requested.access().group());
+            Files.setAttribute(temporary, "unix:mode", requested.access().mode());
+            if (!Files.exists(directory)) {
                 // Of several builds that share a new cache, the first one fills it.
                 try (var _ = HeldLock.lock(lock)) {
-                    if (!Files.exists(place)) {
-                        Files.move(begun, place, StandardCopyOption.ATOMIC_MOVE);
+                    if (!Files.exists(directory)) {
+                        Files.move(temporary, directory, StandardCopyOption.ATOMIC_MOVE);
                     }
                 }
             }
         } finally {
-            FileTrees.delete(begun);
+            FileTrees.delete(temporary);
         }
     }
 
@@ -123,7 +123,7 @@ public final class BuildCaches {
         List<Cache> caches = new ArrayList<>();
         for (Path place : listDirectories()) {
             String name = String.valueOf(place.getFileName());
-            if (!name.startsWith(NEW)) {
+            if (!name.startsWith(TEMPORARY_PREFIX)) {
                 caches.add(new Cache(
                         name, Instant.ofEpochMilli(place.toFile().lastModified()), FileTrees.sizeBytes(place)));
             }
@@ -134,22 +134,22 @@ public final class BuildCaches {
     /// @param name the name from [#list]
     /// @return false if a build uses the cache, or it is gone
     public boolean remove(String name) throws IOException {
-        Path gone = root.resolve(NEW + UUID.randomUUID());
+        Path trash = root.resolve(TEMPORARY_PREFIX + UUID.randomUUID());
         try (var _ = HeldLock.lock(lock)) {
-            if (users.containsKey(name) || !Files.exists(root.resolve(name))) {
+            if (useCounts.containsKey(name) || !Files.exists(root.resolve(name))) {
                 return false;
             }
-            Files.move(root.resolve(name), gone, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(root.resolve(name), trash, StandardCopyOption.ATOMIC_MOVE);
         }
         DurableFile.flush(root);
-        var _ = FileTrees.delete(gone);
+        var _ = FileTrees.delete(trash);
         return true;
     }
 
     /// Deletes incomplete caches that a killed daemon left. Call it before the first use.
     void clearLeftovers() throws IOException {
         for (Path place : listDirectories()) {
-            if (String.valueOf(place.getFileName()).startsWith(NEW)) {
+            if (String.valueOf(place.getFileName()).startsWith(TEMPORARY_PREFIX)) {
                 FileTrees.delete(place);
             }
         }

@@ -27,10 +27,10 @@ public final class BuildCommandRunner implements Build.CommandRunner {
     private final ContainerServices host;
     private final Containers containers;
     private final ContainerCreation creation;
-    private final String mode;
+    private final String networkMode;
     private final boolean hasHostNetwork;
     private final HostConfig options;
-    private Retention kept = Retention.NONE;
+    private Retention retention = Retention.NONE;
 
     /// The containers that stay after their command has ended, until the daemon's next start.
     public enum Retention {
@@ -52,46 +52,46 @@ public final class BuildCommandRunner implements Build.CommandRunner {
         this.host = host;
         this.containers = host.containers();
         this.creation = new ContainerCreation(host);
-        this.mode = mode;
+        this.networkMode = mode;
         this.options = options;
     }
 
     /// Call it before the first command.
     public BuildCommandRunner retainContainers(Retention containers) {
-        kept = containers;
+        retention = containers;
         return this;
     }
 
     @Override
     public boolean keepsContainers() {
-        return kept == Retention.ALL;
+        return retention == Retention.ALL;
     }
 
     @Override
     public <T> T run(Build.Command command, Build.Step step, Build.ResultReader<T> after)
             throws IOException, InterruptedException {
         String id = ContainerCreation.newId();
-        String brief = id.substring(0, 12);
-        Path secrets = secretsRoot(host).resolve(brief);
+        String shortId = id.substring(0, 12);
+        Path secrets = secretsRoot(host).resolve(shortId);
         try (BuildMounts mounts = BuildMounts.of(command.mounts(), host.caches(), secrets);
                 var name = creation.reserveName(id)) {
             boolean stays = false;
             try {
                 create(id, name.name(), command, mounts.plans());
-                step.note(" ---> Running in " + brief);
+                step.note(" ---> Running in " + shortId);
                 int code = runUntilExit(id, step.output());
-                stays = code == 0 ? kept == Retention.ALL : kept != Retention.NONE;
+                stays = code == 0 ? retention == Retention.ALL : retention != Retention.NONE;
                 if (code != 0) {
                     throw new BuildException(
                             "The command '%s' returned a non-zero code: %d"
                                     .formatted(String.join(" ", command.arguments()), code),
                             code);
                 }
-                T seen = after.read(id);
+                T result = after.read(id);
                 if (!stays) {
-                    step.note(" ---> Removed intermediate container " + brief);
+                    step.note(" ---> Removed intermediate container " + shortId);
                 }
-                return seen;
+                return result;
             } finally {
                 release(host, id, stays);
             }
@@ -113,8 +113,8 @@ public final class BuildCommandRunner implements Build.CommandRunner {
         try {
             host.caches().clearLeftovers();
             try (DirectoryStream<Path> left = Files.newDirectoryStream(Files.createDirectories(secretsRoot(host)))) {
-                for (Path each : left) {
-                    BuildMounts.removeSecrets(each);
+                for (Path directory : left) {
+                    BuildMounts.removeSecrets(directory);
                 }
             }
         } catch (IOException failed) {
@@ -123,8 +123,8 @@ public final class BuildCommandRunner implements Build.CommandRunner {
     }
 
     private void create(String id, String name, Build.Command command, List<MountPlan> mounts) throws IOException {
-        String asked = command.network().isEmpty() ? mode : command.network();
-        Optional<NetworkPlan> attached = switch (asked) {
+        String requestedNetwork = command.network().isEmpty() ? networkMode : command.network();
+        Optional<NetworkPlan> attached = switch (requestedNetwork) {
             case "none" -> Optional.empty();
             case "host" -> {
                 // The author of the Dockerfile may be a stranger to the user who builds it.
@@ -139,10 +139,10 @@ public final class BuildCommandRunner implements Build.CommandRunner {
             default -> Optional.empty();
         };
         ContainerCreation.Created created = creation.create(
-                BuildOptions.request(options, command, attached.isPresent() ? "default" : asked),
+                BuildOptions.request(options, command, attached.isPresent() ? "default" : requestedNetwork),
                 new ContainerCreation.Prepared(
                         id, name, new Owner.Build(), command.image(), attached, Optional.empty(), mounts));
-        if (attached.isEmpty() && !List.of("none", "host").contains(asked)) {
+        if (attached.isEmpty() && !List.of("none", "host").contains(requestedNetwork)) {
             new ContainerStarts(host).connectBuildContainer(created.container());
         }
     }

@@ -28,8 +28,8 @@ public final class BuildMounts implements AutoCloseable {
         BuildMounts mounts = new BuildMounts(secrets);
         try {
             mounts.acquireCaches(requested, caches);
-            for (Build.Mount each : requested) {
-                mounts.plans.add(mounts.plan(each));
+            for (Build.Mount mount : requested) {
+                mounts.plans.add(mounts.plan(mount));
             }
             return mounts;
         } catch (IOException | InterruptedException | RuntimeException failed) {
@@ -49,8 +49,8 @@ public final class BuildMounts implements AutoCloseable {
     /// All builds lock caches in the same order, which prevents deadlocks.
     private void acquireCaches(List<Build.Mount> requested, BuildCaches caches) throws IOException, InterruptedException {
         List<Build.Mount.Cache> sorted = new ArrayList<>();
-        for (Build.Mount each : requested) {
-            if (each instanceof Build.Mount.Cache cache) {
+        for (Build.Mount mount : requested) {
+            if (mount instanceof Build.Mount.Cache cache) {
                 sorted.add(cache);
             }
         }

@@ -17,28 +17,28 @@ public final class BuildOptions {
     private BuildOptions() {}
 
     /// @throws ContainersException for an option that builds do not support
-    public static HostConfig of(BuildParameters.Commands asked) throws ContainersException {
-        if (!asked.securityopt().isEmpty()) {
+    public static HostConfig of(BuildParameters.Commands parameters) throws ContainersException {
+        if (!parameters.securityopt().isEmpty()) {
             throw ContainersException.invalid("security options are not supported on linux");
         }
-        if (!List.of("", "default").contains(asked.isolation())) {
-            throw ContainersException.invalid("unsupported isolation: \"%s\"".formatted(asked.isolation()));
+        if (!List.of("", "default").contains(parameters.isolation())) {
+            throw ContainersException.invalid("unsupported isolation: \"%s\"".formatted(parameters.isolation()));
         }
-        BuildParameters.Room room = asked.room();
+        BuildParameters.Room resources = parameters.room();
         ObjectNode host = JsonNodeFactory.instance
                 .objectNode()
-                .put("Memory", room.memory())
-                .put("MemorySwap", room.memswap())
-                .put("ShmSize", room.shmsize())
-                .put("CpuShares", room.cpushares())
-                .put("CpuPeriod", room.cpuperiod())
-                .put("CpuQuota", room.cpuquota())
-                .put("CpusetCpus", room.cpusetcpus())
-                .put("CpusetMems", room.cpusetmems())
-                .put("CgroupParent", asked.cgroupparent());
+                .put("Memory", resources.memory())
+                .put("MemorySwap", resources.memswap())
+                .put("ShmSize", resources.shmsize())
+                .put("CpuShares", resources.cpushares())
+                .put("CpuPeriod", resources.cpuperiod())
+                .put("CpuQuota", resources.cpuquota())
+                .put("CpusetCpus", resources.cpusetcpus())
+                .put("CpusetMems", resources.cpusetmems())
+                .put("CgroupParent", parameters.cgroupparent());
         ArrayNode hosts = host.putArray("ExtraHosts");
-        asked.extrahosts().forEach(list -> List.of(list.split(",", -1)).forEach(hosts::add));
-        host.set("Ulimits", Codec.JSON.tree(asked.ulimits()));
+        parameters.extrahosts().forEach(list -> List.of(list.split(",", -1)).forEach(hosts::add));
+        host.set("Ulimits", Codec.JSON.tree(parameters.ulimits()));
         HostConfig options =
                 HostRequests.read(host.toString(), HostConfig.class).body();
         // Fails before the build begins, not at its first command.

@@ -16,7 +16,7 @@ import java.util.Map;
 public final class ConnectEvents {
     private final EventFeed feed;
     /// Networks by container id and network id.
-    private final Map<String, Map<String, ConnectedNetwork>> joined = new HashMap<>();
+    private final Map<String, Map<String, ConnectedNetwork>> networksByContainer = new HashMap<>();
 
     /// @param type bridge or overlay
     public record ConnectedNetwork(String id, String name, String type) {}
@@ -73,17 +73,17 @@ public final class ConnectEvents {
         if (event.action().equals("connect")) {
             add(container, network);
         } else {
-            joined.getOrDefault(container, new HashMap<>()).remove(network.id());
+            networksByContainer.getOrDefault(container, new HashMap<>()).remove(network.id());
         }
     }
 
     private void add(String container, ConnectedNetwork network) {
-        joined.computeIfAbsent(container, _ -> new LinkedHashMap<>()).put(network.id(), network);
+        networksByContainer.computeIfAbsent(container, _ -> new LinkedHashMap<>()).put(network.id(), network);
     }
 
     /// Publishes disconnect events for all networks of a container.
     void publishDisconnects(String container, Instant at) {
-        Map<String, ConnectedNetwork> left = joined.remove(container);
+        Map<String, ConnectedNetwork> left = networksByContainer.remove(container);
         if (left != null) {
             left.values().forEach(network -> feed.publish(event(network, "disconnect", container, at)));
         }

@@ -46,9 +46,9 @@ import java.util.regex.Pattern;
 /// Checks a create request, converts it to a plan, and creates the container. The containers of users, tasks, hooks
 /// and builds all come from here, so a rule holds for all of them.
 public final class ContainerCreation {
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
+    private static final Pattern VALID_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
     /// Each container of an image holds a table of them.
-    private static final int MOST_IMAGE_LABELS = 1024;
+    private static final int IMAGE_LABELS_MAX = 1024;
 
     private static final long DEFAULT_SHARED_MEMORY = 64L << 20;
 
@@ -68,10 +68,10 @@ public final class ContainerCreation {
     }
 
     /// Uses dockerd's message.
-    public static void validateName(String name, String shown) throws ContainersException {
-        if (!NAME.matcher(name).matches()) {
+    public static void validateName(String name, String displayName) throws ContainersException {
+        if (!VALID_NAME.matcher(name).matches()) {
             throw ContainersException.invalid(
-                    "Invalid container name (%s), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed".formatted(shown));
+                    "Invalid container name (%s), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed".formatted(displayName));
         }
     }
 
@@ -135,9 +135,9 @@ public final class ContainerCreation {
         Cgroups.DiskWeights weights = blkioWeightSupport(body.hostConfig());
         Optional<StoredImage> stored = containers.images().find(prepared.image());
         StoredImage image = stored.isPresent() ? stored.get() : requireImage(prepared.image());
-        if (image.configuration().labels().size() > MOST_IMAGE_LABELS) {
+        if (image.configuration().labels().size() > IMAGE_LABELS_MAX) {
             throw ContainersException.invalid("the image has %d labels, and may have at most %d"
-                    .formatted(image.configuration().labels().size(), MOST_IMAGE_LABELS));
+                    .formatted(image.configuration().labels().size(), IMAGE_LABELS_MAX));
         }
         ContainerDetails details = normalizeRequest(body, prepared.owner(), weights);
         var mounts = new ContainerMounts(volumes, lookup, names);
@@ -199,27 +199,27 @@ public final class ContainerCreation {
                         resolveContainerMode(spaces.ipcMode()),
                         containers.defaults().runtimes().defaultName());
         host = host.withLinks(new DefaultLinks(lookup, networks).resolveToIds(host));
-        var named = new ContainerDetails(new ContainerOrigin(owner, body.config(), host, Map.of()));
-        if (!named.canJoinNetworks()) {
-            return named;
+        var details = new ContainerDetails(new ContainerOrigin(owner, body.config(), host, Map.of()));
+        if (!details.canJoinNetworks()) {
+            return details;
         }
-        Map<String, EndpointConfig> asked = body.networkingConfig().endpointsConfig();
+        Map<String, EndpointConfig> requestedEndpoints = body.networkingConfig().endpointsConfig();
         // If the request names networks, the container does not also join the default one.
-        if (asked.isEmpty() || !named.network().equals(LocalNetwork.DEFAULT)) {
-            named = named.withNetwork(resolveNetworkName(named.network()), EndpointConfig.USUAL);
+        if (requestedEndpoints.isEmpty() || !details.network().equals(LocalNetwork.DEFAULT)) {
+            details = details.withNetwork(resolveNetworkName(details.network()), EndpointConfig.DEFAULT);
         }
-        for (Map.Entry<String, EndpointConfig> entry : asked.entrySet()) {
-            named = named.withNetwork(resolveNetworkName(entry.getKey()), entry.getValue());
+        for (Map.Entry<String, EndpointConfig> entry : requestedEndpoints.entrySet()) {
+            details = details.withNetwork(resolveNetworkName(entry.getKey()), entry.getValue());
         }
         String mac = body.config().macAddress();
-        for (EndpointSettings endpoint : named.endpoints()) {
+        for (EndpointSettings endpoint : details.endpoints()) {
             if (!mac.isEmpty()
-                    && endpoint.network().equals(resolveNetworkName(named.networkMode()))
+                    && endpoint.network().equals(resolveNetworkName(details.networkMode()))
                     && endpoint.asked().macAddress().isEmpty()) {
-                named = named.withNetwork(endpoint.network(), endpoint.asked().withMacAddress(mac));
+                details = details.withNetwork(endpoint.network(), endpoint.asked().withMacAddress(mac));
             }
         }
-        return named;
+        return details;
     }
 
     private void rejectUnknownRuntime(String name) throws ContainersException {
@@ -230,12 +230,12 @@ public final class ContainerCreation {
 
     /// Converts `container:NAME` to `container:ID`; returns other modes unchanged.
     private String resolveContainerMode(String mode) throws ContainersException {
-        String name = mode.startsWith(IsolationOptions.OF_CONTAINER)
-                ? mode.substring(IsolationOptions.OF_CONTAINER.length())
+        String name = mode.startsWith(IsolationOptions.CONTAINER_MODE_PREFIX)
+                ? mode.substring(IsolationOptions.CONTAINER_MODE_PREFIX.length())
                 : "";
         return name.isEmpty()
                 ? mode
-                : IsolationOptions.OF_CONTAINER + lookup.requireReferenced(name).id();
+                : IsolationOptions.CONTAINER_MODE_PREFIX + lookup.requireReferenced(name).id();
     }
 
     private String resolveNetworkName(String network) {
@@ -275,15 +275,15 @@ public final class ContainerCreation {
                 TerminalSize.of(host.consoleSize()));
     }
 
-    private static Optional<String> nonEmpty(String said) {
-        return said.isEmpty() ? Optional.empty() : Optional.of(said);
+    private static Optional<String> nonEmpty(String value) {
+        return value.isEmpty() ? Optional.empty() : Optional.of(value);
     }
 
     private LogDriverOptions logOptions(HostConfig host) {
-        LogDriverOptions asked = host.logConfig()
+        LogDriverOptions requested = host.logConfig()
                 .map(log -> new LogDriverOptions(log.type(), log.config()))
                 .orElse(new LogDriverOptions("", Map.of()));
-        return containers.defaults().applyLogDefaults(asked);
+        return containers.defaults().applyLogDefaults(requested);
     }
 
     private HostPlan hostPlan(Prepared prepared, ContainerDetails details, StoredImage image) throws IOException {
@@ -291,15 +291,15 @@ public final class ContainerCreation {
         HostConfig host = details.hostConfig();
         ContainerConfig config = details.config();
         boolean isOnHost = details.networkMode().equals("host");
-        boolean hasItsName = isOnHost || host.namespaces().utsMode().equals("host");
+        boolean usesHostsHostname = isOnHost || host.namespaces().utsMode().equals("host");
         String hostname =
-                nonEmpty(config.hostname()).orElse(hasItsName ? HostFacts.read().hostname() : id.substring(0, 12));
+                nonEmpty(config.hostname()).orElse(usesHostsHostname ? HostFacts.read().hostname() : id.substring(0, 12));
         // On other networks the host's address is known only at each start.
-        Optional<String> here = isOnHost ? Optional.of(HostGateway.ON_HOST) : Optional.empty();
+        Optional<String> hostGateway = isOnHost ? Optional.of(HostGateway.HOST_NETWORK_ADDRESS) : Optional.empty();
         NamesPlan resolver = new NamesPlan(
                 hostname,
                 config.domainname(),
-                HostGateway.substitute(here, details.hosts()),
+                HostGateway.substitute(hostGateway, details.hosts()),
                 host.names().dns(),
                 host.names().dnsSearch(),
                 host.names().dnsOptions());
@@ -318,25 +318,25 @@ public final class ContainerCreation {
                 IsolationOptions.of(host, options));
     }
 
-    private static HealthPlan healthPlan(ContainerSpec.HealthConfig asked) throws ContainersException {
-        if (asked.retries() < 0) {
+    private static HealthPlan healthPlan(ContainerSpec.HealthConfig config) throws ContainersException {
+        if (config.retries() < 0) {
             throw ContainersException.invalid("Retries in Healthcheck cannot be negative");
         }
         return new HealthPlan(
-                asked.test(),
-                validateHealthDuration("Interval", asked.interval()),
-                validateHealthDuration("Timeout", asked.timeout()),
-                validateHealthDuration("StartPeriod", asked.startPeriod()),
-                validateHealthDuration("StartInterval", asked.startInterval()),
-                asked.retries());
+                config.test(),
+                validateHealthDuration("Interval", config.interval()),
+                validateHealthDuration("Timeout", config.timeout()),
+                validateHealthDuration("StartPeriod", config.startPeriod()),
+                validateHealthDuration("StartInterval", config.startInterval()),
+                config.retries());
     }
 
-    private static Duration validateHealthDuration(String name, Optional<Duration> asked) throws ContainersException {
-        Duration span = asked.orElse(Duration.ZERO);
-        if (!span.isZero() && span.compareTo(Duration.ofMillis(1)) < 0) {
+    private static Duration validateHealthDuration(String name, Optional<Duration> requested) throws ContainersException {
+        Duration duration = requested.orElse(Duration.ZERO);
+        if (!duration.isZero() && duration.compareTo(Duration.ofMillis(1)) < 0) {
             throw ContainersException.invalid(name + " in Healthcheck cannot be less than 1ms");
         }
-        return span;
+        return duration;
     }
 
     /// The container's own options come after the defaults and override them.
@@ -402,16 +402,16 @@ public final class ContainerCreation {
 
     /// All limits of a new container.
     static ContainerLimits limits(HostConfig host) throws ContainersException {
-        ContainerLimits share = updatableLimits(host.resources(), 0);
+        ContainerLimits updatable = updatableLimits(host.resources(), 0);
         return new ContainerLimits(
-                share.nanoCpus(),
-                share.memoryBytes(),
-                share.pids(),
-                host.files().shmSize() > 0 ? host.files().shmSize() : share.sharedMemoryBytes(),
+                updatable.nanoCpus(),
+                updatable.memoryBytes(),
+                updatable.pids(),
+                host.files().shmSize() > 0 ? host.files().shmSize() : updatable.sharedMemoryBytes(),
                 host.rights().ulimits().stream()
-                        .map(each -> new ContainerLimits.Ulimit(each.name(), each.soft(), each.hard()))
+                        .map(ulimit -> new ContainerLimits.Ulimit(ulimit.name(), ulimit.soft(), ulimit.hard()))
                         .toList(),
-                Optional.of(IsolationOptions.withFixedLimits(host, share.extraLimits())));
+                Optional.of(IsolationOptions.withFixedLimits(host, updatable.extraLimits())));
     }
 
     /// The limits that can be changed later.

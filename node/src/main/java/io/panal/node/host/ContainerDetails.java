@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /// Reads and changes the request that is stored with a container.
 public record ContainerDetails(ContainerOrigin origin) {
-    private static final Duration STOP_GRACE = Duration.ofSeconds(10);
+    private static final Duration DEFAULT_STOP_GRACE = Duration.ofSeconds(10);
 
     public static ContainerDetails of(Container container) {
         return new ContainerDetails(container.plan().origin());
@@ -64,7 +64,7 @@ public record ContainerDetails(ContainerOrigin origin) {
 
     /// Time between the stop signal and the kill: the container's own, otherwise Docker's ten seconds.
     public Duration stopGrace() {
-        return config().command().stopTimeout().map(Duration::ofSeconds).orElse(STOP_GRACE);
+        return config().command().stopTimeout().map(Duration::ofSeconds).orElse(DEFAULT_STOP_GRACE);
     }
 
     /// Whether the container can join networks of this host: false if it shares a namespace or has no network.

@@ -70,14 +70,14 @@ public final class ContainerEventPublisher implements ContainerListener {
     }
 
     private static Map<String, String> exitAttributes(Container container, ContainerEvent.Exited exited) {
-        Map<String, String> words = new TreeMap<>(Map.of("exitCode", String.valueOf(exited.code())));
+        Map<String, String> attributes = new TreeMap<>(Map.of("exitCode", String.valueOf(exited.code())));
         if (container.state() instanceof ContainerState.Exited ended) {
-            words.put(
+            attributes.put(
                     "execDuration",
                     String.valueOf(Duration.between(ended.startedAt(), ended.finishedAt())
                             .toSeconds()));
         }
-        return words;
+        return attributes;
     }
 
     private void publishMounts(Container container, String action, Instant at) {
@@ -94,15 +94,15 @@ public final class ContainerEventPublisher implements ContainerListener {
         }
     }
 
-    private void publish(Container container, String action, Map<String, String> further, Instant at) {
-        feed.publish(event(container, action, further, at));
+    private void publish(Container container, String action, Map<String, String> extraAttributes, Instant at) {
+        feed.publish(event(container, action, extraAttributes, at));
     }
 
-    private static EngineEvent event(Container container, String action, Map<String, String> further, Instant at) {
+    private static EngineEvent event(Container container, String action, Map<String, String> extraAttributes, Instant at) {
         Map<String, String> attributes = new TreeMap<>();
         attributes.put("image", ContainerDetails.image(container));
         attributes.put("name", container.plan().name());
-        attributes.putAll(further);
+        attributes.putAll(extraAttributes);
         return new EngineEvent(
                 "container",
                 action,
@@ -122,8 +122,8 @@ public final class ContainerEventPublisher implements ContainerListener {
     }
 
     /// Publishes an action on a container, after all its earlier events.
-    public void publishLater(Container container, String action, Map<String, String> further, Instant at) {
-        publishLater(event(container, action, further, at));
+    public void publishLater(Container container, String action, Map<String, String> extraAttributes, Instant at) {
+        publishLater(event(container, action, extraAttributes, at));
     }
 
     /// Publishes a prune event, after all earlier events of containers.

@@ -37,18 +37,18 @@ public final class ContainerLookup {
         if (local.isPresent()) {
             return local.get();
         }
-        List<Container> begun = plain.isEmpty()
+        List<Container> prefixMatches = plain.isEmpty()
                 ? List.of()
                 : containers.list().stream()
                         .filter(container -> container.id().startsWith(plain))
                         .toList();
-        if (begun.size() > 1) {
+        if (prefixMatches.size() > 1) {
             throw ContainersException.invalid("Multiple IDs found with provided prefix: " + plain);
         }
-        if (begun.isEmpty()) {
+        if (prefixMatches.isEmpty()) {
             throw ContainersException.missing("No such container: " + plain);
         }
-        return begun.getFirst();
+        return prefixMatches.getFirst();
     }
 
     /// Finds a container with which another one is to share something.

@@ -27,16 +27,16 @@ import java.util.stream.Stream;
 ///
 /// An instance serves one request.
 final class ContainerMounts {
-    private static final ContainerSpec.Mount.BindOptions USUAL =
+    private static final ContainerSpec.Mount.BindOptions DEFAULT_BIND_OPTIONS =
             new ContainerSpec.Mount.BindOptions("", false, false, false, false);
 
     /// Each costs a directory and a write to the disk, for each container.
-    private static final int MOST_IMAGE_VOLUMES = 256;
+    private static final int IMAGE_VOLUMES_MAX = 256;
 
     private final ContainerVolumes volumes;
     private final ContainerLookup lookup;
     private final ImageNames images;
-    private final List<Volumes.Volume> anonymous = new ArrayList<>();
+    private final List<Volumes.Volume> createdAnonymousVolumes = new ArrayList<>();
 
     ContainerMounts(ContainerVolumes volumes, ContainerLookup lookup, ImageNames images) {
         this.images = images;
@@ -48,11 +48,11 @@ final class ContainerMounts {
     List<MountPlan> plan(ContainerDetails details, List<MountPlan> prepared, ImageConfiguration image)
             throws IOException {
         boolean isOfBuild = details.origin().owner() instanceof Owner.Build;
-        int asked = Math.max(
+        int volumeCount = Math.max(
                 image.volumes().size(), isOfBuild ? details.config().volumes().size() : 0);
-        if (asked > MOST_IMAGE_VOLUMES) {
+        if (volumeCount > IMAGE_VOLUMES_MAX) {
             throw ContainersException.invalid(
-                    "the image asks for %d volumes, and may ask for at most %d".formatted(asked, MOST_IMAGE_VOLUMES));
+                    "the image asks for %d volumes, and may ask for at most %d".formatted(volumeCount, IMAGE_VOLUMES_MAX));
         }
         rejectNonLocalDriver(details, image);
         Map<String, MountPlan> mounts = new LinkedHashMap<>();
@@ -83,9 +83,9 @@ final class ContainerMounts {
     }
 
     /// An anonymous volume ends with its task, so one inside a named volume would take the service's data along.
-    private static boolean isInNamedVolume(String place, Map<String, MountPlan> mounts) {
+    private static boolean isInNamedVolume(String path, Map<String, MountPlan> mounts) {
         return mounts.entrySet().stream()
-                .filter(above -> place.startsWith(above.getKey() + "/"))
+                .filter(above -> path.startsWith(above.getKey() + "/"))
                 .max(Comparator.comparingInt(above -> above.getKey().length()))
                 .filter(above -> above.getValue() instanceof MountPlan.Volume volume
                         && !volume.anonymous()
@@ -113,7 +113,7 @@ final class ContainerMounts {
 
     /// Removes the anonymous volumes that [#plan] has created, unless one of these containers uses them.
     void discard(List<Container> existing) throws IOException {
-        for (Volumes.Volume volume : anonymous) {
+        for (Volumes.Volume volume : createdAnonymousVolumes) {
             String data = volume.data().toString();
             if (existing.stream().noneMatch(container -> Volumes.isUsedBy(container, data))) {
                 volumes.remove(volume.name());
@@ -171,7 +171,7 @@ final class ContainerMounts {
 
     private MountPlan createAnonymousVolume(String target) throws IOException {
         Volumes.Volume volume = volumes.ensure(Volumes.RequestedVolume.of(Volumes.randomName()), Map.of());
-        anonymous.add(volume);
+        createdAnonymousVolumes.add(volume);
         return new MountPlan.Volume(volume.data().toString(), target, false, true, Optional.empty(), true);
     }
 
@@ -209,7 +209,7 @@ final class ContainerMounts {
     /// @param mount has passed [MountRules]
     private MountPlan planMount(ContainerSpec.Mount mount) throws IOException {
         return switch (mount.type()) {
-            case "bind" -> planBindMount(mount, mount.bindOptions().orElse(USUAL));
+            case "bind" -> planBindMount(mount, mount.bindOptions().orElse(DEFAULT_BIND_OPTIONS));
             case "volume" -> planVolumeMount(mount);
             case "image" -> planImageMount(mount);
             case "tmpfs" -> planTmpfs(mount);
@@ -251,14 +251,14 @@ final class ContainerMounts {
     }
 
     private MountPlan planVolumeMount(ContainerSpec.Mount mount) throws IOException {
-        var wish = Volumes.RequestedVolume.of(mount.source(), mount.volumeOptions());
+        var request = Volumes.RequestedVolume.of(mount.source(), mount.volumeOptions());
         Map<String, String> labels = mount.volumeOptions()
                 .map(ContainerSpec.Mount.VolumeOptions::labels)
                 .orElse(Map.of());
-        Volumes.Volume volume = volumes.ensure(wish, labels);
+        Volumes.Volume volume = volumes.ensure(request, labels);
         if (mount.source().isEmpty()) {
-            anonymous.add(volume);
+            createdAnonymousVolumes.add(volume);
         }
-        return wish.toMountPlan(volume, mount);
+        return request.toMountPlan(volume, mount);
     }
 }

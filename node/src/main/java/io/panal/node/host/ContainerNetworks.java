@@ -78,7 +78,7 @@ public final class ContainerNetworks {
     NetworkPlan attachToDefaultNetwork(String containerId, String hostname) throws IOException {
         if (dataplane.isPresent()) {
             LocalNetwork network = local.defaultNetwork();
-            var settings = new EndpointSettings(network.name(), EndpointConfig.USUAL);
+            var settings = new EndpointSettings(network.name(), EndpointConfig.DEFAULT);
             var _ = attach(
                     containerId, new SandboxOptions(hostname, NamesPlan.of(hostname), List.of(), false), List.of(settings));
         }
@@ -87,10 +87,10 @@ public final class ContainerNetworks {
 
     /// Attaches a container to its networks and detaches it from all others, before its start or while it runs.
     ///
-    /// @param linked lines for its hosts file, from [DefaultLinks]
+    /// @param linkedHosts lines for its hosts file, from [DefaultLinks]
     /// @return contents for its name files; empty if none of its networks resolves names, and the host's files
     ///   apply
-    Optional<NamesPlan> attach(Container container, List<String> linked) throws IOException {
+    Optional<NamesPlan> attach(Container container, List<String> linkedHosts) throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
         if (!container.state().isRunning()) {
             refuseWithoutComposeNetwork(details);
@@ -104,23 +104,23 @@ public final class ContainerNetworks {
         if (dataplane.isEmpty() || !details.canJoinNetworks()) {
             return Optional.empty();
         }
-        NamesPlan asked = details.names(container.plan().host().names());
-        NamesPlan names = asked.withHosts(
-                Stream.concat(asked.hosts().stream(), linked.stream()).toList());
+        NamesPlan requestedNames = details.names(container.plan().host().names());
+        NamesPlan names = requestedNames.withHosts(
+                Stream.concat(requestedNames.hosts().stream(), linkedHosts.stream()).toList());
         boolean disablesIpv6 = container.plan().host().security().disablesIpv6();
-        var wishes = new SandboxOptions(container.plan().name(), names, ports(details), disablesIpv6);
-        Sandbox sandbox = attach(container.id(), wishes, endpoints);
+        var options = new SandboxOptions(container.plan().name(), names, ports(details), disablesIpv6);
+        Sandbox sandbox = attach(container.id(), options, endpoints);
         registerWorkload(dataplane.get(), container);
         for (EndpointSettings endpoint : endpoints) {
             String id = findLocal(endpoint.network()).map(LocalNetwork::id).orElse("");
-            for (Sandbox.Endpoint made : sandbox.endpoints()) {
-                if (made.networkId().equals(id)) {
-                    endpoint.options().apply(sandbox.namespace(), made.device());
+            for (Sandbox.Endpoint attached : sandbox.endpoints()) {
+                if (attached.networkId().equals(id)) {
+                    endpoint.options().apply(sandbox.namespace(), attached.device());
                 }
             }
         }
-        boolean named = endpoints.stream().anyMatch(each -> !each.network().equals(LocalNetwork.DEFAULT));
-        return Optional.of(named ? withNetworkDns(names, sandbox) : withSandboxHosts(names, sandbox));
+        boolean hasDns = endpoints.stream().anyMatch(settings -> !settings.network().equals(LocalNetwork.DEFAULT));
+        return Optional.of(hasDns ? withNetworkDns(names, sandbox) : withSandboxHosts(names, sandbox));
     }
 
     /// Refuses to start a container that an interrupted compose has left without its network and its aliases.
@@ -154,53 +154,53 @@ public final class ContainerNetworks {
     /// What a container asks of all its networks.
     private record SandboxOptions(String name, NamesPlan names, List<TaskNetwork.HostPort> ports, boolean disablesIpv6) {}
 
-    private Sandbox attach(String id, SandboxOptions wishes, List<EndpointSettings> endpoints) throws IOException {
-        NamesPlan wished = wishes.names();
+    private Sandbox attach(String id, SandboxOptions options, List<EndpointSettings> endpoints) throws IOException {
+        NamesPlan requestedNames = options.names();
         Dataplane plane = dataplane.orElseThrow();
-        int asked = 0;
+        int swarmLeaseCount = 0;
         try {
             Map<String, List<Cidr>> leases = leaseLocalAddresses(id, endpoints);
             List<TaskNetwork.Attachment> attachments = new ArrayList<>();
             List<TaskNetwork.Link> links = new ArrayList<>();
-            boolean leadsOut = false;
+            boolean needsGateway = false;
             for (EndpointSettings endpoint : endpoints) {
-                List<String> called = endpoint.dnsNames(id, wishes.name(), wished.hostname());
-                boolean hasIpv6 = !wishes.disablesIpv6() && !endpoint.options().disablesIpv6();
-                Optional<LocalNetwork> here = findLocal(endpoint.network());
-                if (here.isPresent()) {
-                    rejectIpvlanMac(endpoint, here.get());
+                List<String> dnsNames = endpoint.dnsNames(id, options.name(), requestedNames.hostname());
+                boolean hasIpv6 = !options.disablesIpv6() && !endpoint.options().disablesIpv6();
+                Optional<LocalNetwork> localNetwork = findLocal(endpoint.network());
+                if (localNetwork.isPresent()) {
+                    rejectIpvlanMac(endpoint, localNetwork.get());
                     List<String> addresses =
-                            here.get().usableAddresses(leases.getOrDefault(here.get().id(), List.of()), hasIpv6);
+                            localNetwork.get().usableAddresses(leases.getOrDefault(localNetwork.get().id(), List.of()), hasIpv6);
                     attachments.add(new TaskNetwork.Attachment(
-                            here.get().id(),
+                            localNetwork.get().id(),
                             addresses.getFirst(),
-                            called,
+                            dnsNames,
                             addresses.subList(1, addresses.size()),
-                            here.get().onLinkSubnets(),
+                            localNetwork.get().onLinkSubnets(),
                             endpoint.mac(),
                             endpoint.asked().gwPriority(),
                             endpoint.options().device()));
                 } else {
-                    asked++;
+                    swarmLeaseCount++;
                     rejectSwarmMac(endpoint);
                     rejectLocalOnlyOptions(endpoint);
                     SwarmAttachments.Lease lease =
-                            this.attachments.lease(sandboxName(id), endpoint.network(), endpoint.addresses(), called, hasIpv6);
-                    leadsOut |= !lease.internal();
+                            this.attachments.lease(sandboxName(id), endpoint.network(), endpoint.addresses(), dnsNames, hasIpv6);
+                    needsGateway |= !lease.internal();
                     List<String> addresses = lease.addresses();
                     attachments.add(new TaskNetwork.Attachment(
                             lease.networkId(),
                             addresses.getFirst(),
-                            called,
+                            dnsNames,
                             addresses.subList(1, addresses.size()),
                             lease.onLinkSubnets()));
                 }
                 links.addAll(endpoint.links(attachments.getLast().networkId()));
             }
             var names = new TaskNetwork.Names(
-                    wished.nameservers(), wished.searches(), wished.options(), wished.hosts(), links);
+                    requestedNames.nameservers(), requestedNames.searches(), requestedNames.options(), requestedNames.hosts(), links);
             return plane.attach(
-                    new TaskNetwork(sandboxName(id), wished.fullyQualifiedName(), attachments, wishes.ports(), leadsOut, names));
+                    new TaskNetwork(sandboxName(id), requestedNames.fullyQualifiedName(), attachments, options.ports(), needsGateway, names));
         } finally {
             // Even after a failure, the container keeps the addresses of exactly the networks that it is on.
             Set<String> kept = plane.findSandbox(sandboxName(id)).stream()
@@ -208,7 +208,7 @@ public final class ContainerNetworks {
                     .map(Sandbox.Endpoint::networkId)
                     .collect(Collectors.toSet());
             local.releaseOthers(sandboxName(id), kept);
-            for (; asked > 0; asked--) {
+            for (; swarmLeaseCount > 0; swarmLeaseCount--) {
                 attachments.onAttachFinished(sandboxName(id));
             }
             attachments.release(sandboxName(id), kept);
@@ -247,12 +247,12 @@ public final class ContainerNetworks {
     }
 
     private Map<String, List<Cidr>> leaseLocalAddresses(String id, List<EndpointSettings> endpoints) throws IOException {
-        List<LocalNetworks.LeaseRequest> wishes = new ArrayList<>();
+        List<LocalNetworks.LeaseRequest> requests = new ArrayList<>();
         for (EndpointSettings endpoint : endpoints) {
             findLocal(endpoint.network())
-                    .ifPresent(network -> wishes.add(new LocalNetworks.LeaseRequest(network, endpoint.addresses())));
+                    .ifPresent(network -> requests.add(new LocalNetworks.LeaseRequest(network, endpoint.addresses())));
         }
-        return local.lease(sandboxName(id), wishes);
+        return local.lease(sandboxName(id), requests);
     }
 
     /// Finds a network of this host, not of the swarm, by its name or id.
@@ -274,7 +274,7 @@ public final class ContainerNetworks {
         Map<String, List<String>> values = new TreeMap<>(filters.values());
         values.computeIfPresent(
                 "network",
-                (_, asked) -> asked.stream()
+                (_, networks) -> networks.stream()
                         .map(text -> local.find(text).map(LocalNetwork::name).orElse(text))
                         .toList());
         return new Filters(values);
@@ -367,10 +367,10 @@ public final class ContainerNetworks {
         return dataplane.map(Dataplane::listeners).orElse(NodeListeners.NONE);
     }
 
-    public NetworkHealth health(boolean mending) throws IOException {
+    public NetworkHealth health(boolean repair) throws IOException {
         return dataplane.isPresent()
                 ? new NetworkHealth(
-                        dataplane.get().examine(mending), dataplane.get().problems())
+                        dataplane.get().examine(repair), dataplane.get().problems())
                 : new NetworkHealth(List.of(), List.of());
     }
 

@@ -43,8 +43,8 @@ public final class ContainerShutdown {
 
     private static void runInParallel(List<Container> all, Consumer<Duration> announce, Consumer<Container> action) {
         all.stream().map(ContainerShutdown::grace).max(Duration::compareTo).ifPresent(announce);
-        try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {
-            all.forEach(container -> each.execute(() -> action.accept(container)));
+        try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+            all.forEach(container -> executor.execute(() -> action.accept(container)));
         }
     }
 

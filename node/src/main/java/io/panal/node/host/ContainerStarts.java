@@ -22,7 +22,7 @@ import java.util.Optional;
 public final class ContainerStarts implements Supervisor {
     private static final System.Logger LOG = System.getLogger(ContainerStarts.class.getName());
 
-    private static final String UNCONNECTED = "failed to set up container networking";
+    private static final String NETWORK_SETUP_ERROR = "failed to set up container networking";
 
     private final Containers containers;
     private final ContainerNetworks networks;
@@ -112,11 +112,11 @@ public final class ContainerStarts implements Supervisor {
 
     /// A container with private shared memory cannot share it.
     private void requireShareableIpc(String mode) throws IOException {
-        if (mode.startsWith(IsolationOptions.OF_CONTAINER)) {
+        if (mode.startsWith(IsolationOptions.CONTAINER_MODE_PREFIX)) {
             Container other =
-                    new ContainerLookup(containers).requireReferenced(mode.substring(IsolationOptions.OF_CONTAINER.length()));
-            String theirs = ContainerDetails.of(other).hostConfig().namespaces().ipcMode();
-            if (!List.of("shareable", "host").contains(theirs) && !theirs.startsWith(IsolationOptions.OF_CONTAINER)) {
+                    new ContainerLookup(containers).requireReferenced(mode.substring(IsolationOptions.CONTAINER_MODE_PREFIX.length()));
+            String otherMode = ContainerDetails.of(other).hostConfig().namespaces().ipcMode();
+            if (!List.of("shareable", "host").contains(otherMode) && !otherMode.startsWith(IsolationOptions.CONTAINER_MODE_PREFIX)) {
                 throw ContainersException.invalid(
                         "failed to join IPC namespace: container %s: non-shareable IPC (hint: use IpcMode:shareable for the donor container)"
                                 .formatted(other.id()));
@@ -153,9 +153,9 @@ public final class ContainerStarts implements Supervisor {
         try {
             endpoints = attach(allocateHostPorts(container));
         } catch (InvalidNetworkException refused) {
-            throw refused.withContext(UNCONNECTED);
+            throw refused.withContext(NETWORK_SETUP_ERROR);
         } catch (ContainersException refused) {
-            throw refused.withContext(UNCONNECTED);
+            throw refused.withContext(NETWORK_SETUP_ERROR);
         } finally {
             ports.releaseReservation(container.id());
         }
@@ -168,10 +168,10 @@ public final class ContainerStarts implements Supervisor {
     /// Chooses and stores the host's ports that the request leaves open.
     private Container allocateHostPorts(Container container) throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
-        HostConfig asked = details.hostConfig();
-        boolean holdsThem = details.origin().chosenPorts().isPresent()
+        HostConfig hostConfig = details.hostConfig();
+        boolean holdsPorts = details.origin().chosenPorts().isPresent()
                 && !networks.endpoints(container).isEmpty();
-        if (holdsThem || !details.canJoinNetworks() || (asked.portBindings().isEmpty() && !asked.publishAllPorts())) {
+        if (holdsPorts || !details.canJoinNetworks() || (hostConfig.portBindings().isEmpty() && !hostConfig.publishAllPorts())) {
             return container;
         }
         var chosen = ports.allocate(container, portsOfImage(container));

@@ -104,12 +104,12 @@ public final class ContainerVolumes {
                     "volume %s is a copy that a move or restore has left: only an administrator's service may mount it"
                             .formatted(mount.source()));
         }
-        var wish = Volumes.RequestedVolume.of(mount.source(), mount.volumeOptions());
+        var request = Volumes.RequestedVolume.of(mount.source(), mount.volumeOptions());
         if (Volumes.isValidName(mount.source())
                 && !Stacks.of(labels).isEmpty()
-                && wish.isLocal()
-                && wish.options().isEmpty()) {
-            Volumes.Volume found = ensure(wish, labels);
+                && request.isLocal()
+                && request.options().isEmpty()) {
+            Volumes.Volume found = ensure(request, labels);
             if (!Stacks.of(found.labels()).equals(Stacks.of(labels))
                     || !found.options().isEmpty()
                     || found.hasOwnFileSystem()) {
@@ -122,20 +122,20 @@ public final class ContainerVolumes {
 
     /// Returns the volume with this name. Creates it and publishes an event if it is missing; an existing volume
     /// keeps its labels.
-    public Volumes.Volume ensure(Volumes.RequestedVolume wish, Map<String, String> labels) throws IOException {
-        Optional<String> reason = wish.findError();
+    public Volumes.Volume ensure(Volumes.RequestedVolume request, Map<String, String> labels) throws IOException {
+        Optional<String> reason = request.findError();
         if (reason.isPresent()) {
-            throw wish.isLocal()
+            throw request.isLocal()
                     ? ContainersException.invalid(reason.get())
                     : ContainersException.missing(reason.get());
         }
-        String name = wish.name();
+        String name = request.name();
         boolean known = volumes.find(name).isPresent();
         Map<String, String> all = new TreeMap<>(labels);
         if (Volumes.isAnonymous(name)) {
             all.put("com.docker.volume.anonymous", "");
         }
-        Volumes.Volume volume = volumes.ensure(wish, all);
+        Volumes.Volume volume = volumes.ensure(request, all);
         if (!known) {
             publish("create", name);
         }
@@ -151,8 +151,8 @@ public final class ContainerVolumes {
     }
 
     /// Removes the anonymous volumes of a removed container, unless other containers use them.
-    void removeAnonymous(Container gone, Supplier<List<Container>> others) throws IOException {
-        for (MountPlan mount : gone.plan().mounts()) {
+    void removeAnonymous(Container removed, Supplier<List<Container>> others) throws IOException {
+        for (MountPlan mount : removed.plan().mounts()) {
             if (mount instanceof MountPlan.Volume volume
                     && volume.anonymous()
                     && others.get().stream().noneMatch(other -> Volumes.isUsedBy(other, volume.source()))) {

@@ -94,8 +94,8 @@ final class DefaultLinks {
     /// Returns running containers that link to this one.
     List<Container> containersLinkingTo(Container container) {
         return lookup.all().stream()
-                .filter(each -> each.state().isRunning())
-                .filter(each -> Link.of(ContainerDetails.of(each).hostConfig()).stream()
+                .filter(candidate -> candidate.state().isRunning())
+                .filter(candidate -> Link.of(ContainerDetails.of(candidate).hostConfig()).stream()
                         .anyMatch(link -> link.target().equals(container.id())))
                 .toList();
     }

@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 ///
 /// @param network name of the network
 public record EndpointSettings(String network, EndpointConfig asked) {
-    private static final int SHORT_ID = 12;
+    private static final int SHORT_ID_LENGTH = 12;
 
     public RequestedAddresses addresses() {
         return asked.ipamConfig()
-                .map(wish -> new RequestedAddresses(wish.ipv4Address(), wish.ipv6Address(), wish.linkLocalIps()))
+                .map(ipam -> new RequestedAddresses(ipam.ipv4Address(), ipam.ipv6Address(), ipam.linkLocalIps()))
                 .orElse(new RequestedAddresses("", "", List.of()));
     }
 
@@ -34,11 +34,11 @@ public record EndpointSettings(String network, EndpointConfig asked) {
     /// container send the former one's MAC address from `inspect`.
     public String mac() {
         String mac = asked.macAddress();
-        String given = Stream.of(asked.ipAddress().split("\\."))
+        String derivedMac = Stream.of(asked.ipAddress().split("\\."))
                 .filter(part -> part.matches("[0-9]{1,3}"))
                 .map(part -> "%02x".formatted(Integer.parseInt(part)))
                 .collect(Collectors.joining(":", "02:42:", ""));
-        return mac.equalsIgnoreCase(given) ? "" : mac.toLowerCase(Locale.ROOT);
+        return mac.equalsIgnoreCase(derivedMac) ? "" : mac.toLowerCase(Locale.ROOT);
     }
 
     /// Docker's `--link`: `TARGET:NAME` or `TARGET`.
@@ -60,7 +60,7 @@ public record EndpointSettings(String network, EndpointConfig asked) {
             return List.of();
         }
         Set<String> aliases = new LinkedHashSet<>(asked.aliases());
-        aliases.add(containerId.substring(0, SHORT_ID));
+        aliases.add(containerId.substring(0, SHORT_ID_LENGTH));
         return List.copyOf(aliases);
     }
 

@@ -58,10 +58,10 @@ public record EngineEvent(
         return new EngineEvent(type, "prune", "", Map.of("reclaimed", String.valueOf(bytes)), "local", Instant.now());
     }
 
-    /// @param isOlder whether to add the fields that old clients expect for containers and images
-    public String json(boolean isOlder) {
+    /// @param withLegacyFields whether to add the fields that old clients expect for containers and images
+    public String json(boolean withLegacyFields) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
-        if (isOlder && (type.equals("container") || type.equals("image"))) {
+        if (withLegacyFields && (type.equals("container") || type.equals("image"))) {
             node.put("status", action);
             node.put("id", id);
             if (type.equals("container")) {

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends events to all listeners, and keeps the last 256 for `--since`, as dockerd does.
 public final class EventFeed {
-    private static final int KEPT = 256;
-    private static final int WAITING = 4096;
+    private static final int HISTORY_SIZE = 256;
+    private static final int LISTENER_QUEUE_CAPACITY = 4096;
 
-    private final ArrayDeque<EngineEvent> kept = new ArrayDeque<>();
+    private final ArrayDeque<EngineEvent> history = new ArrayDeque<>();
     private final List<Listener> listeners = new ArrayList<>();
     private long count;
 
@@ -31,10 +31,10 @@ public final class EventFeed {
     ///
     /// @param events called only if there is such a listener
     public synchronized void publishTasks(Supplier<List<ClusterEvent>> events) {
-        List<Listener> wanting =
+        List<Listener> taskListeners =
                 listeners.stream().filter(listener -> listener.wantsTasks).toList();
-        if (!wanting.isEmpty()) {
-            events.get().stream().map(EngineEvent::of).forEach(event -> wanting.forEach(one -> one.add(event)));
+        if (!taskListeners.isEmpty()) {
+            events.get().stream().map(EngineEvent::of).forEach(event -> taskListeners.forEach(subscriber -> subscriber.add(event)));
         }
     }
 
@@ -57,9 +57,9 @@ public final class EventFeed {
 
     synchronized void publish(EngineEvent event) {
         count++;
-        kept.add(event);
-        if (kept.size() > KEPT) {
-            kept.remove();
+        history.add(event);
+        if (history.size() > HISTORY_SIZE) {
+            history.remove();
         }
         listeners.forEach(listener -> listener.add(event));
     }
@@ -82,7 +82,7 @@ public final class EventFeed {
     /// @param wantsTasks whether to include events of the swarm's tasks
     public synchronized Listener listen(Instant since, boolean wantsTasks) {
         var listener = new Listener(this, wantsTasks);
-        kept.stream().filter(event -> !event.at().isBefore(since)).forEach(listener::add);
+        history.stream().filter(event -> !event.at().isBefore(since)).forEach(listener::add);
         listeners.add(listener);
         return listener;
     }
@@ -95,7 +95,7 @@ public final class EventFeed {
     public static final class Listener implements AutoCloseable {
         private final EventFeed feed;
         private final boolean wantsTasks;
-        private final BlockingQueue<EngineEvent> waiting = new LinkedBlockingQueue<>(WAITING);
+        private final BlockingQueue<EngineEvent> waiting = new LinkedBlockingQueue<>(LISTENER_QUEUE_CAPACITY);
         private volatile boolean behind;
 
         private Listener(EventFeed feed, boolean wantsTasks) {

@@ -26,35 +26,35 @@ import java.util.stream.IntStream;
 /// Reads the published ports of a request, and chooses host ports at each start where the user left them open:
 /// `-p 80`, `-p 8000-8010:80`, `-P`.
 final class HostPortAllocator {
-    private static final PortBinding ANY = new PortBinding("", "");
+    private static final PortBinding ANY_BINDING = new PortBinding("", "");
     private static final String NUMBER = "[0-9]{1,5}";
     private static final int LAST_PORT = 65535;
 
     /// The ports of the containers that are starting, by their ids. The kernel still shows them as free.
-    private final Map<String, Set<Integer>> starting = new HashMap<>();
+    private final Map<String, Set<Integer>> reservedPorts = new HashMap<>();
 
     /// Returns the requested bindings, each with a host port. No other container gets these ports before
     /// [#releaseReservation].
     ///
-    /// @param ofImage exposed ports, `port/protocol`
-    synchronized Map<String, List<PortBinding>> allocate(Container container, List<String> ofImage) throws IOException {
+    /// @param imagePorts exposed ports, `port/protocol`
+    synchronized Map<String, List<PortBinding>> allocate(Container container, List<String> imagePorts) throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
-        Map<String, List<PortBinding>> asked = new LinkedHashMap<>();
+        Map<String, List<PortBinding>> requested = new LinkedHashMap<>();
         details.hostConfig()
                 .portBindings()
-                .forEach((port, bindings) -> asked.computeIfAbsent(ExposedPorts.normalize(port), _ -> new ArrayList<>())
+                .forEach((port, bindings) -> requested.computeIfAbsent(ExposedPorts.normalize(port), _ -> new ArrayList<>())
                         .addAll(bindings));
         if (details.hostConfig().publishAllPorts()) {
-            details.config().ports(ofImage).forEach(port -> asked.putIfAbsent(port, List.of()));
+            details.config().ports(imagePorts).forEach(port -> requested.putIfAbsent(port, List.of()));
         }
         Set<Integer> reserved = new HashSet<>();
-        starting.put(container.id(), reserved);
-        asked.values().forEach(bindings -> reserved.addAll(fixedHostPorts(bindings)));
+        reservedPorts.put(container.id(), reserved);
+        requested.values().forEach(bindings -> reserved.addAll(fixedHostPorts(bindings)));
         Map<String, List<PortBinding>> chosen = new LinkedHashMap<>();
-        for (var entry : asked.entrySet()) {
+        for (var entry : requested.entrySet()) {
             List<Integer> previous = fixedHostPorts(details.ports().getOrDefault(entry.getKey(), List.of()));
             List<PortBinding> bindings = new ArrayList<>();
-            for (PortBinding binding : entry.getValue().isEmpty() ? List.of(ANY) : entry.getValue()) {
+            for (PortBinding binding : entry.getValue().isEmpty() ? List.of(ANY_BINDING) : entry.getValue()) {
                 int port = selectPort(binding.hostPort(), protocol(entry.getKey()), previous);
                 reserved.add(port);
                 bindings.add(new PortBinding(binding.hostIp(), String.valueOf(port)));
@@ -66,7 +66,7 @@ final class HostPortAllocator {
 
     /// The container now holds its ports, or has failed to.
     synchronized void releaseReservation(String id) {
-        starting.remove(id);
+        reservedPorts.remove(id);
     }
 
     private static List<Integer> fixedHostPorts(List<PortBinding> bindings) {
@@ -82,7 +82,7 @@ final class HostPortAllocator {
     }
 
     private boolean isReserved(int port) {
-        return starting.values().stream().anyMatch(ports -> ports.contains(port));
+        return reservedPorts.values().stream().anyMatch(ports -> ports.contains(port));
     }
 
     /// @param published empty, 0, a number or a range

@@ -53,16 +53,16 @@ public final class ImageNames {
         if (!digits.matches("[0-9a-f]{2,64}")) {
             return Optional.empty();
         }
-        List<StoredImage> begun = store.list().stream()
+        List<StoredImage> prefixMatches = store.list().stream()
                 .filter(image -> image.configuration().id().startsWith("sha256:" + digits)
                         || image.digest().startsWith("sha256:" + digits))
                 .toList();
-        return begun.stream()
+        return prefixMatches.stream()
                                 .map(image -> image.configuration().id())
                                 .distinct()
                                 .count()
                         == 1
-                ? Optional.of(begun.getFirst())
+                ? Optional.of(prefixMatches.getFirst())
                 : Optional.empty();
     }
 

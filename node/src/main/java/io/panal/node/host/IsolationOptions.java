@@ -20,17 +20,17 @@ import java.util.TreeSet;
 
 /// Reads the isolation options in `HostConfig`: devices, control groups, `/proc` and `/sys`, profiles.
 final class IsolationOptions {
-    private static final int SCORE = 1000;
-    static final String OF_CONTAINER = "container:";
-    private static final int LEAST_WEIGHT = 10;
-    private static final int MOST_WEIGHT = 1000;
-    private static final long LEAST_MEMORY = 6L << 20;
+    private static final int OOM_SCORE_ADJ_MAX = 1000;
+    static final String CONTAINER_MODE_PREFIX = "container:";
+    private static final int BLKIO_WEIGHT_MIN = 10;
+    private static final int BLKIO_WEIGHT_MAX = 1000;
+    private static final long RESERVATION_BYTES_MIN = 6L << 20;
 
     private IsolationOptions() {}
 
     static IsolationPlan of(HostConfig host, SecurityOptions options) throws ContainersException {
         int score = host.oomScoreAdj();
-        if (Math.abs(score) > SCORE) {
+        if (Math.abs(score) > OOM_SCORE_ADJ_MAX) {
             throw ContainersException.invalid(
                     "Invalid value %d, range for oom score adj is [-1000, 1000]".formatted(score));
         }
@@ -54,8 +54,8 @@ final class IsolationOptions {
         HostConfig.DiskRates rates = host.diskRates();
         List<IsolationPlan.DiskRate> limits = new ArrayList<>();
         rates.blkioWeightDevice()
-                .forEach(each -> limits.add(
-                        new IsolationPlan.DiskRate(IsolationPlan.DiskRate.WEIGHT, each.path(), each.weight())));
+                .forEach(device -> limits.add(
+                        new IsolationPlan.DiskRate(IsolationPlan.DiskRate.WEIGHT, device.path(), device.weight())));
         addDiskRates(limits, "throttleReadBpsDevice", rates.blkioDeviceReadBps());
         addDiskRates(limits, "throttleWriteBpsDevice", rates.blkioDeviceWriteBps());
         addDiskRates(limits, "throttleReadIOPSDevice", rates.blkioDeviceReadIops());
@@ -64,11 +64,11 @@ final class IsolationOptions {
         Optional<String> runtime = Optional.of(host.namespaces().runtime())
                 .filter(name -> !List.of("", Runtimes.RUNC).contains(name));
         var further = new IsolationPlan.ExtraSettings(host.annotations(), limits, devices, runtime, options.writableCgroups());
-        return Optional.of(further).filter(given -> !given.equals(IsolationPlan.ExtraSettings.NONE));
+        return Optional.of(further).filter(extras -> !extras.equals(IsolationPlan.ExtraSettings.NONE));
     }
 
     private static void addDiskRates(List<IsolationPlan.DiskRate> limits, String limit, List<HostConfig.DiskRate> requested) {
-        requested.forEach(each -> limits.add(new IsolationPlan.DiskRate(limit, each.path(), each.rate())));
+        requested.forEach(device -> limits.add(new IsolationPlan.DiskRate(limit, device.path(), device.rate())));
     }
 
     /// The client sends `--security-opt systempaths=unconfined` as two empty lists; null means the default.
@@ -111,8 +111,8 @@ final class IsolationOptions {
         /// The container whose namespace is to be shared.
         Optional<String> sharedContainer() {
             return Optional.of(value)
-                    .filter(text -> text.startsWith(OF_CONTAINER))
-                    .map(text -> text.substring(OF_CONTAINER.length()))
+                    .filter(text -> text.startsWith(CONTAINER_MODE_PREFIX))
+                    .map(text -> text.substring(CONTAINER_MODE_PREFIX.length()))
                     .filter(name -> !name.isEmpty());
         }
     }
@@ -137,31 +137,31 @@ final class IsolationOptions {
     }
 
     /// The limits that cannot be changed later.
-    static ExtraLimits withFixedLimits(HostConfig host, ExtraLimits share) throws ContainersException {
+    static ExtraLimits withFixedLimits(HostConfig host, ExtraLimits limits) throws ContainersException {
         long swappiness = host.memorySwappiness().orElse(-1L);
         rejectIf(
                 swappiness < -1 || swappiness > 100,
                 "Invalid value: %d, valid memory swappiness range is 0-100".formatted(swappiness));
-        return share.withCreationSettings(
+        return limits.withCreationSettings(
                 swappiness < 0 ? Optional.empty() : Optional.of(swappiness),
                 host.oomKillDisable().orElse(false));
     }
 
     /// @param memoryBytes the memory limit, with which swap and reservation are compared
     /// @throws ContainersException with dockerd's message
-    static ExtraLimits limits(Resources share, long memoryBytes) throws ContainersException {
-        long swap = share.memorySwap();
-        long reserved = share.memoryReservation();
-        long shares = share.cpuShares();
-        long period = share.cpuPeriod();
-        long quota = share.cpuQuota();
+    static ExtraLimits limits(Resources resources, long memoryBytes) throws ContainersException {
+        long swap = resources.memorySwap();
+        long reserved = resources.memoryReservation();
+        long shares = resources.cpuShares();
+        long period = resources.cpuPeriod();
+        long quota = resources.cpuQuota();
         rejectIf(
                 swap > 0 && memoryBytes == 0,
                 "You should always set the Memory limit when using Memoryswap limit, see usage");
         rejectIf(
                 swap > 0 && swap < memoryBytes,
                 "Minimum memoryswap limit should be larger than memory limit, see usage");
-        rejectIf(reserved != 0 && reserved < LEAST_MEMORY, "Minimum memory reservation allowed is 6MB");
+        rejectIf(reserved != 0 && reserved < RESERVATION_BYTES_MIN, "Minimum memory reservation allowed is 6MB");
         rejectIf(
                 memoryBytes > 0 && reserved > memoryBytes,
                 "Minimum memory limit can not be less than memory reservation limit, see usage");
@@ -170,18 +170,18 @@ final class IsolationOptions {
                 period != 0 && (period < 1000 || period > 1_000_000),
                 "CPU cfs period can not be less than 1ms (i.e. 1000) or larger than 1s (i.e. 1000000)");
         rejectIf(quota > 0 && quota < 1000, "CPU cfs quota can not be less than 1ms (i.e. 1000)");
-        int weight = share.blkioWeight();
+        int weight = resources.blkioWeight();
         rejectIf(
-                weight != 0 && (weight < LEAST_WEIGHT || weight > MOST_WEIGHT),
+                weight != 0 && (weight < BLKIO_WEIGHT_MIN || weight > BLKIO_WEIGHT_MAX),
                 "Range of blkio weight is from 10 to 1000");
-        boolean isWeighed = share.nanoCpus() > 0;
-        rejectIf(isWeighed && period > 0, "Conflicting options: Nano CPUs and CPU Period cannot both be set");
-        rejectIf(isWeighed && quota > 0, "Conflicting options: Nano CPUs and CPU Quota cannot both be set");
+        boolean hasNanoCpus = resources.nanoCpus() > 0;
+        rejectIf(hasNanoCpus && period > 0, "Conflicting options: Nano CPUs and CPU Period cannot both be set");
+        rejectIf(hasNanoCpus && quota > 0, "Conflicting options: Nano CPUs and CPU Quota cannot both be set");
         return new ExtraLimits(
                 shares,
                 period,
-                CpuLists.validate(share.cpusetCpus(), "cpuset cpus"),
-                CpuLists.validate(share.cpusetMems(), "cpuset mems"),
+                CpuLists.validate(resources.cpusetCpus(), "cpuset cpus"),
+                CpuLists.validate(resources.cpusetMems(), "cpuset mems"),
                 swap,
                 reserved,
                 Optional.empty(),

@@ -12,7 +12,7 @@ import java.util.Optional;
 final class MountRules {
     private static final String PROPAGATION = "r?(private|shared|slave)";
     /// The options after the target of `-v`. At most one of each kind may be given.
-    private static final List<String> KINDS =
+    private static final List<String> OPTION_GROUPS =
             List.of("ro|rw", "z|Z", "nocopy", PROPAGATION, "consistent|cached|delegated");
 
     private MountRules() {}
@@ -84,7 +84,7 @@ final class MountRules {
     }
 
     private static boolean isValidMode(String mode) {
-        long kinds = KINDS.stream().filter(kind -> hasOption(mode, kind)).count();
+        long kinds = OPTION_GROUPS.stream().filter(kind -> hasOption(mode, kind)).count();
         return mode.isEmpty() || kinds == mode.split(",", -1).length;
     }
 

@@ -22,7 +22,7 @@ import java.util.Optional;
 ///
 /// It runs before the image is looked for: after a 404 a client pulls the image, only to be refused afterwards.
 final class RequestRules {
-    private static final List<String> BUILT_IN = List.of("default", LocalNetwork.DEFAULT, "host", "none");
+    private static final List<String> BUILT_IN_NETWORKS = List.of("default", LocalNetwork.DEFAULT, "host", "none");
 
     private RequestRules() {}
 
@@ -81,30 +81,30 @@ final class RequestRules {
     }
 
     private static void checkEndpoint(EndpointSettings endpoint, LocalNetworks networks) throws ContainersException {
-        String wrong = "invalid endpoint settings:\n";
-        var wish = endpoint.addresses();
-        if (BUILT_IN.contains(endpoint.network())) {
+        String errorPrefix = "invalid endpoint settings:\n";
+        var addresses = endpoint.addresses();
+        if (BUILT_IN_NETWORKS.contains(endpoint.network())) {
             rejectIf(
-                    !(wish.ipv4() + wish.ipv6()).isEmpty(),
-                    wrong + "user specified IP address is supported on user defined networks only");
+                    !(addresses.ipv4() + addresses.ipv6()).isEmpty(),
+                    errorPrefix + "user specified IP address is supported on user defined networks only");
             rejectIf(
                     !endpoint.asked().aliases().isEmpty(),
-                    wrong + "network-scoped alias is supported only for containers in user defined networks");
+                    errorPrefix + "network-scoped alias is supported only for containers in user defined networks");
         }
-        rejectIf(!isEmptyOrHostAddress(wish.ipv4(), Inet4Address.class), wrong + "invalid IPv4 address: " + wish.ipv4());
-        rejectIf(!isEmptyOrHostAddress(wish.ipv6(), Inet6Address.class), wrong + "invalid IPv6 address: " + wish.ipv6());
-        for (String linkLocal : wish.linkLocal()) {
+        rejectIf(!isEmptyOrHostAddress(addresses.ipv4(), Inet4Address.class), errorPrefix + "invalid IPv4 address: " + addresses.ipv4());
+        rejectIf(!isEmptyOrHostAddress(addresses.ipv6(), Inet6Address.class), errorPrefix + "invalid IPv6 address: " + addresses.ipv6());
+        for (String linkLocal : addresses.linkLocal()) {
             rejectIf(
                     linkLocal.isEmpty() || !isEmptyOrHostAddress(linkLocal, InetAddress.class),
-                    wrong + "invalid link-local IP address: " + linkLocal);
+                    errorPrefix + "invalid link-local IP address: " + linkLocal);
         }
         Optional<LocalNetwork> network = networks.find(endpoint.network());
         try {
             if (network.isPresent()) {
-                wish.check(network.get());
+                addresses.check(network.get());
             }
         } catch (InvalidNetworkException refused) {
-            throw ContainersException.invalid(wrong + refused.getMessage());
+            throw ContainersException.invalid(errorPrefix + refused.getMessage());
         }
     }
 

@@ -22,7 +22,7 @@ record SecurityOptions(
         Optional<String> appArmor,
         Optional<Boolean> writableCgroups) {
     /// Docker's name for its default profile; compose files that use it get ours.
-    private static final String DOCKERS_PROFILE = "docker-default";
+    private static final String DOCKER_APPARMOR_PROFILE = "docker-default";
 
     /// @throws ContainersException with dockerd's message if it has one
     static SecurityOptions of(List<String> options) throws ContainersException {
@@ -62,7 +62,7 @@ record SecurityOptions(
                         noNewPrivileges,
                         filtered,
                         seccomp,
-                        Optional.of(value).filter(name -> !name.isEmpty() && !name.equals(DOCKERS_PROFILE)),
+                        Optional.of(value).filter(name -> !name.isEmpty() && !name.equals(DOCKER_APPARMOR_PROFILE)),
                         writableCgroups);
             case "label" -> {
                 if (!value.equals("disable") && hasSelinux()) {

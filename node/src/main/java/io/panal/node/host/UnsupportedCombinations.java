@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 /// are omitted with a warning.
 public final class UnsupportedCombinations {
     /// The lowest bit of the first byte marks multicast addresses.
-    private static final Pattern MAC = Pattern.compile("[0-9a-f][02468ace](:[0-9a-f]{2}){5}", Pattern.CASE_INSENSITIVE);
+    private static final Pattern UNICAST_MAC = Pattern.compile("[0-9a-f][02468ace](:[0-9a-f]{2}){5}", Pattern.CASE_INSENSITIVE);
 
-    public static final String NO_WEIGHT =
+    public static final String BLKIO_WEIGHT_WARNING =
             "Your kernel does not support Block I/O weight or the cgroup is not mounted. Weight discarded.";
 
     private UnsupportedCombinations() {}
@@ -92,19 +92,19 @@ public final class UnsupportedCombinations {
 
     /// Refuses text that is no MAC address, and multicast addresses.
     public static void validateMac(String mac) throws ContainersException {
-        if (!mac.isEmpty() && !MAC.matcher(mac).matches()) {
+        if (!mac.isEmpty() && !UNICAST_MAC.matcher(mac).matches()) {
             throw ContainersException.invalid(
                     "invalid MAC address %s: it must be six bytes, such as 02:42:0a:00:00:02".formatted(mac));
         }
     }
 
     /// Returns dockerd's warnings for disk weights that this host's kernel does not support.
-    static List<String> blkioWeightWarnings(HostConfig host, Cgroups.DiskWeights there) {
+    static List<String> blkioWeightWarnings(HostConfig host, Cgroups.DiskWeights supported) {
         List<String> warnings = new ArrayList<>();
-        if (host.resources().blkioWeight() != 0 && !there.whole()) {
-            warnings.add(NO_WEIGHT);
+        if (host.resources().blkioWeight() != 0 && !supported.whole()) {
+            warnings.add(BLKIO_WEIGHT_WARNING);
         }
-        if (!host.diskRates().blkioWeightDevice().isEmpty() && !there.byDevice()) {
+        if (!host.diskRates().blkioWeightDevice().isEmpty() && !supported.byDevice()) {
             warnings.add(
                     "Your kernel does not support Block I/O weight_device or the cgroup is not mounted. Weight-device discarded.");
         }

@@ -32,8 +32,8 @@ public final class TaskImages implements ImageSource {
     private final LocalImages local;
     private final ImageStore store;
     private final SharedImages sharing;
-    private final Map<String, ReentrantLock> pulling = new ConcurrentHashMap<>();
-    private final Map<String, PullResult> responses = new ConcurrentHashMap<>();
+    private final Map<String, ReentrantLock> pullLocks = new ConcurrentHashMap<>();
+    private final Map<String, PullResult> recentPulls = new ConcurrentHashMap<>();
 
     private record PullResult(Stopwatch age, Optional<String> failure) {
         boolean isFresh() {
@@ -78,7 +78,7 @@ public final class TaskImages implements ImageSource {
 
     @Override
     public void clearCachedFailures() {
-        responses.values().removeIf(response -> response.failure().isPresent());
+        recentPulls.values().removeIf(response -> response.failure().isPresent());
     }
 
     private static String architecture(StoredImage image) {
@@ -120,21 +120,21 @@ public final class TaskImages implements ImageSource {
         if (name.digest().isPresent() && aliasIfStored(name.digest().get(), key)) {
             return Optional.empty();
         }
-        ReentrantLock lock = pulling.computeIfAbsent(key, _ -> new ReentrantLock());
+        ReentrantLock lock = pullLocks.computeIfAbsent(key, _ -> new ReentrantLock());
         lock.lockInterruptibly();
         try {
-            PullResult response = responses.get(key);
+            PullResult response = recentPulls.get(key);
             if (response == null || !response.isFresh()) {
-                Stopwatch asked = Stopwatch.start();
+                Stopwatch sinceRequest = Stopwatch.start();
                 Optional<String> refusal = tryPull(name, requested);
                 // A slow failure counts from its end, or each task that has waited for it would wait for its own.
-                response = new PullResult(refusal.isPresent() ? Stopwatch.start() : asked, refusal);
-                responses.put(key, response);
+                response = new PullResult(refusal.isPresent() ? Stopwatch.start() : sinceRequest, refusal);
+                recentPulls.put(key, response);
             }
             return response.failure();
         } finally {
             lock.unlock();
-            responses.values().removeIf(old -> !old.isFresh());
+            recentPulls.values().removeIf(old -> !old.isFresh());
         }
     }
 

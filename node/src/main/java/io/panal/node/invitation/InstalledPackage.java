@@ -21,7 +21,7 @@ final class InstalledPackage {
 
     private final Path packer;
     private final Path directory;
-    private final ReentrantLock making = new ReentrantLock();
+    private final ReentrantLock buildLock = new ReentrantLock();
 
     /// @param packer path of `setup/package/pack`
     /// @param directory the directory for built packages
@@ -38,9 +38,9 @@ final class InstalledPackage {
         if (!Files.isExecutable(packer)) {
             throw new HttpRefusal(409, NOT_INSTALLED);
         }
-        Result ran = runPacker(List.of());
-        String[] words = ran.output().split(" ", -1);
-        if (!ran.isSuccess() || words.length != 3) {
+        Result result = runPacker(List.of());
+        String[] words = result.output().split(" ", -1);
+        if (!result.isSuccess() || words.length != 3) {
             throw new HttpRefusal(409, NOT_INSTALLED);
         }
         return new Metadata(words[1], words[2]);
@@ -60,18 +60,18 @@ final class InstalledPackage {
     /// Returns the package. Builds it on the first call, which takes some seconds.
     Path file() throws IOException {
         try {
-            making.lockInterruptibly();
+            buildLock.lockInterruptibly();
         } catch (InterruptedException _) {
             throw Interrupts.failure("the host has stopped waiting");
         }
         try {
-            Result ran = runPacker(List.of(directory.toString()));
-            if (!ran.isSuccess()) {
-                throw new HttpRefusal(500, "the manager cannot make its package: " + ran.output());
+            Result result = runPacker(List.of(directory.toString()));
+            if (!result.isSuccess()) {
+                throw new HttpRefusal(500, "the manager cannot make its package: " + result.output());
             }
-            return Path.of(ran.output().lines().toList().getLast());
+            return Path.of(result.output().lines().toList().getLast());
         } finally {
-            making.unlock();
+            buildLock.unlock();
         }
     }
 

@@ -11,22 +11,22 @@ import java.util.Base64;
 /// The secret of an invitation, which an invited host sends.
 final class InvitationSecret {
     /// As many bits as the connection's key.
-    private static final int BYTES = 32;
+    private static final int SECRET_BYTES = 32;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final String text;
     private final NodeRole role;
     private final JoinTicket ticket;
-    private final Deadline end;
+    private final Deadline expiry;
 
     InvitationSecret(NodeRole role, JoinTicket ticket, Duration validity) {
-        byte[] bytes = new byte[BYTES];
+        byte[] bytes = new byte[SECRET_BYTES];
         RANDOM.nextBytes(bytes);
         text = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
         this.role = role;
         this.ticket = ticket;
-        end = Deadline.after(validity);
+        expiry = Deadline.after(validity);
     }
 
     /// Contains only characters that need no escaping in a URL.
@@ -44,13 +44,13 @@ final class InvitationSecret {
     }
 
     Deadline expiry() {
-        return end;
+        return expiry;
     }
 
     /// Compares in constant time.
-    boolean matches(String shown) {
+    boolean matches(String candidate) {
         return MessageDigest.isEqual(
-                text.getBytes(StandardCharsets.US_ASCII), shown.getBytes(StandardCharsets.US_ASCII));
+                text.getBytes(StandardCharsets.US_ASCII), candidate.getBytes(StandardCharsets.US_ASCII));
     }
 
     @Override

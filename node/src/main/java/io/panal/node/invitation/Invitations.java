@@ -29,12 +29,12 @@ import java.util.concurrent.locks.ReentrantLock;
 /// their join token is rotated, when this node stops being a manager of that swarm, and with the daemon.
 public final class Invitations implements Closeable {
     /// Default port for invited hosts.
-    public static final int PORT = 2378;
+    public static final int DEFAULT_PORT = 2378;
 
     private static final System.Logger LOG = System.getLogger(Invitations.class.getName());
-    private static final String SCRIPT = "/join";
-    private static final String PACKAGE = "/panal.deb";
-    private static final String EXPIRED =
+    private static final String SCRIPT_PATH = "/join";
+    private static final String PACKAGE_PATH = "/panal.deb";
+    private static final String EXPIRED_MESSAGE =
             "this invitation has expired, or the command is incomplete: run panal swarm invite on a manager for a new one";
     /// A host that began in time can still fetch the package, and one that comes late gets an explanation.
     private static final Duration GRACE = Duration.ofMinutes(10);
@@ -56,7 +56,7 @@ public final class Invitations implements Closeable {
         this.firewall = firewall;
     }
 
-    /// @param port 0 means the port that is already open, otherwise [#PORT]
+    /// @param port 0 means the port that is already open, otherwise [#DEFAULT_PORT]
     public record Request(NodeRole role, Duration validity, int port) {}
 
     /// @param url URL of the script; the part after `?` is the secret
@@ -77,22 +77,22 @@ public final class Invitations implements Closeable {
                     INFO,
                     () -> "hosts invited role=%s port=%d for=%s"
                             .formatted(request.role(), open.port(), request.validity()));
-            return new Invitation("https://%s:%d%s?%s".formatted(host, open.port(), SCRIPT, secret.text()), open.pin());
+            return new Invitation("https://%s:%d%s?%s".formatted(host, open.port(), SCRIPT_PATH, secret.text()), open.pin());
         }
     }
 
     private PinnedListener ensureListener(InetAddress advertised, int port) throws IOException {
         if (listener.isPresent()) {
-            int there = listener.get().port();
-            if (port != 0 && port != there) {
+            int openPort = listener.get().port();
+            if (port != 0 && port != openPort) {
                 throw new HttpRefusal(
                         409,
                         "port %d is open for invitations already: leave out --port, or end them first with panal swarm invite --revoke"
-                                .formatted(there));
+                                .formatted(openPort));
             }
             return listener.get();
         }
-        PinnedListener opened = PinnedListener.open(advertised, port == 0 ? PORT : port, this::handle);
+        PinnedListener opened = PinnedListener.open(advertised, port == 0 ? DEFAULT_PORT : port, this::handle);
         listener = Optional.of(opened);
         firewall.setPort(NodeListeners.Purpose.INVITATION, Optional.of(opened.port()));
         Thread _ = LastingThreads.virtual("invitations-end").start(() -> expireInvitations(opened));
@@ -141,17 +141,17 @@ public final class Invitations implements Closeable {
     }
 
     private void handle(Exchange exchange) throws IOException {
-        String shown = exchange.target().substring(exchange.path().length()).replaceFirst("^\\?", "");
+        String presentedSecret = exchange.target().substring(exchange.path().length()).replaceFirst("^\\?", "");
         secrets.removeIf(this::hasEnded);
         Optional<InvitationSecret> secret =
-                secrets.stream().filter(each -> each.matches(shown)).findFirst();
-        boolean isPackage = exchange.path().equals(PACKAGE);
+                secrets.stream().filter(candidate -> candidate.matches(presentedSecret)).findFirst();
+        boolean isPackage = exchange.path().equals(PACKAGE_PATH);
         boolean isOpen =
-                secret.filter(each -> isPackage || !each.expiry().isOver()).isPresent();
+                secret.filter(candidate -> isPackage || !candidate.expiry().isOver()).isPresent();
         try {
-            boolean isThere = isPackage || exchange.path().equals(SCRIPT);
-            if (!isOpen || !isThere || !exchange.method().equals("GET")) {
-                throw new HttpRefusal(404, EXPIRED);
+            boolean isKnownPath = isPackage || exchange.path().equals(SCRIPT_PATH);
+            if (!isOpen || !isKnownPath || !exchange.method().equals("GET")) {
+                throw new HttpRefusal(404, EXPIRED_MESSAGE);
             }
             if (isPackage) {
                 sendPackage(exchange, ownPackage.file());
@@ -180,7 +180,7 @@ public final class Invitations implements Closeable {
                 "ROLE", secret.role().toString().toLowerCase(Locale.ROOT),
                 "MANAGER", ticket.manager(),
                 "TOKEN", ticket.token(),
-                "PACKAGE", "https://%s%s?%s".formatted(host, PACKAGE, secret.text()),
+                "PACKAGE", "https://%s%s?%s".formatted(host, PACKAGE_PATH, secret.text()),
                 "KEY", listener().map(PinnedListener::pin).orElse(""),
                 "VERSION", build.version(),
                 "ARCHITECTURE", build.architecture()));

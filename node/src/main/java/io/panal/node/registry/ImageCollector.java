@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 /// It removes nothing unless the leader has said that no service needs it.
 public final class ImageCollector implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ImageCollector.class.getName());
-    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+    private static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
 
     private final Sources sources;
     private final Containers containers;
@@ -70,7 +70,7 @@ public final class ImageCollector implements AutoCloseable {
     private void run() {
         try {
             while (true) {
-                Thread.sleep(Math.clamp(budget.get().minimumAge().toMillis(), 1_000, LONGEST_PAUSE.toMillis()));
+                Thread.sleep(Math.clamp(budget.get().minimumAge().toMillis(), 1_000, INTERVAL_MAX.toMillis()));
                 try {
                     collect();
                 } catch (IOException | UncheckedIOException failed) {

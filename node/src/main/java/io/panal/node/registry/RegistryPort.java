@@ -19,7 +19,7 @@ final class RegistryPort implements AutoCloseable {
     /// A relayed connection, and TLS to the registry's node.
     private static final int CLIENT_BYTES = 2 * Acceptor.RELAY_BYTES;
 
-    private static final int LONGEST_HEAD = 64 << 10;
+    private static final int HEADER_BYTES_MAX = 64 << 10;
     private static final int TIMEOUT_MILLIS = 5000;
 
     private final Acceptor acceptor;
@@ -76,12 +76,12 @@ final class RegistryPort implements AutoCloseable {
         client.getOutputStream().write(body);
         client.shutdownOutput();
         // If the socket were closed with unread bytes, the client would not receive the answer.
-        client.getInputStream().skipNBytes(LONGEST_HEAD);
+        client.getInputStream().skipNBytes(HEADER_BYTES_MAX);
     }
 
     private static void skipRequestHeaders(InputStream in) throws IOException {
         int ends = 0;
-        for (int count = 0; count < LONGEST_HEAD && ends < 2; count++) {
+        for (int count = 0; count < HEADER_BYTES_MAX && ends < 2; count++) {
             int next = in.read();
             if (next < 0) {
                 return;

@@ -37,7 +37,7 @@ import java.util.function.UnaryOperator;
 /// This host's part of the swarm's own registry: its port, and the images if this is the registry's node.
 public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmRegistry.class.getName());
-    private static final String LEASE = "panal-registry";
+    private static final String CONTAINERD_LEASE = "panal-registry";
     /// Time until the next attempt to open a port that was in use.
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
 
@@ -51,7 +51,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     /// Held while the stored images are opened or deleted, which may take long.
-    private final ReentrantLock files = new ReentrantLock();
+    private final ReentrantLock storageLock = new ReentrantLock();
 
     private final Thread worker;
     private volatile DesiredState target;
@@ -210,7 +210,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     }
 
     private RegistryServer startServer() throws IOException {
-        try (var _ = HeldLock.lock(files)) {
+        try (var _ = HeldLock.lock(storageLock)) {
             ContainerdContent content = new ContainerdContent(blobs(), new ContentFiles(directory.resolve("blobs")));
             return RegistryServer.startRestricted(loopback(0), directory, content, Upstream.NONE);
         }
@@ -243,7 +243,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     }
 
     private KeptBlobs blobs() throws IOException {
-        return containers.openKeptBlobs(LEASE);
+        return containers.openKeptBlobs(CONTAINERD_LEASE);
     }
 
     private static Status status(Result now) {
@@ -269,7 +269,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     ///
     /// @return false while the registry is open
     public boolean clear() throws IOException {
-        try (var _ = HeldLock.lock(files)) {
+        try (var _ = HeldLock.lock(storageLock)) {
             if (target.isHere() || server.isPresent()) {
                 return false;
             }

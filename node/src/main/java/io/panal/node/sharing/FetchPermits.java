@@ -13,24 +13,24 @@ import java.util.concurrent.locks.ReentrantLock;
 final class FetchPermits {
     private static final Duration VALIDITY = Duration.ofMinutes(1);
     /// If a node requests more permits than it uses, it loses the oldest.
-    private static final int MOST_OF_ONE_NODE = 200;
+    private static final int PERMITS_PER_NODE_MAX = 200;
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition news = lock.newCondition();
-    private final List<Permit> open = new ArrayList<>();
+    private final Condition permitAdded = lock.newCondition();
+    private final List<Permit> permits = new ArrayList<>();
 
     private record Permit(String node, String piece, Deadline end) {}
 
     void grant(String node, String piece) {
         try (var _ = HeldLock.lock(lock)) {
-            open.removeIf(permit -> permit.end().isOver());
+            permits.removeIf(permit -> permit.end().isOver());
             List<Permit> ofNode =
-                    open.stream().filter(permit -> permit.node().equals(node)).toList();
-            if (ofNode.size() >= MOST_OF_ONE_NODE) {
-                open.remove(ofNode.getFirst());
+                    permits.stream().filter(permit -> permit.node().equals(node)).toList();
+            if (ofNode.size() >= PERMITS_PER_NODE_MAX) {
+                permits.remove(ofNode.getFirst());
             }
-            open.add(new Permit(node, piece, Deadline.after(VALIDITY)));
-            news.signalAll();
+            permits.add(new Permit(node, piece, Deadline.after(VALIDITY)));
+            permitAdded.signalAll();
         }
     }
 
@@ -41,14 +41,14 @@ final class FetchPermits {
         Deadline deadline = Deadline.after(timeout);
         try (var _ = HeldLock.lockInterruptibly(lock)) {
             while (true) {
-                for (Permit permit : open) {
+                for (Permit permit : permits) {
                     if (permit.node().equals(node)
                             && permit.piece().equals(piece)
                             && !permit.end().isOver()) {
-                        return open.remove(permit);
+                        return permits.remove(permit);
                     }
                 }
-                if (!news.await(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
+                if (!permitAdded.await(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
                     return false;
                 }
             }

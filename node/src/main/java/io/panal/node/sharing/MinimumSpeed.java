@@ -7,9 +7,9 @@ import java.time.Duration;
 ///
 /// Counts only the time spent waiting for bytes, not the time for writing them here.
 final class MinimumSpeed {
-    static final Duration SPAN = Duration.ofSeconds(10);
+    static final Duration WINDOW = Duration.ofSeconds(10);
     /// Bytes per span on a line with 100 kbit/s.
-    static final int LEAST_BYTES = 128 << 10;
+    static final int BYTES_PER_WINDOW_MIN = 128 << 10;
 
     private long waitedNanos;
     private long arrivedBytes;
@@ -18,8 +18,8 @@ final class MinimumSpeed {
     void recordRead(long nanos, int bytes) throws IOException {
         waitedNanos += nanos;
         arrivedBytes += Math.max(0, bytes);
-        if (waitedNanos >= SPAN.toNanos()) {
-            if (arrivedBytes < LEAST_BYTES) {
+        if (waitedNanos >= WINDOW.toNanos()) {
+            if (arrivedBytes < BYTES_PER_WINDOW_MIN) {
                 throw new IOException("the other node sent only %d bytes in %d s"
                         .formatted(arrivedBytes, Duration.ofNanos(waitedNanos).toSeconds()));
             }

@@ -16,24 +16,24 @@ import java.time.Duration;
 
 /// Reads a piece from another node; does not check its digest.
 final class PieceDownload extends BlockInput {
-    private static final int CONNECT_MILLIS = (int) Duration.ofSeconds(3).toMillis();
-    private static final int SILENCE_MILLIS = (int) Duration.ofSeconds(10).toMillis();
+    private static final int CONNECT_TIMEOUT_MILLIS = (int) Duration.ofSeconds(3).toMillis();
+    private static final int READ_TIMEOUT_MILLIS = (int) Duration.ofSeconds(10).toMillis();
 
     private final Socket socket;
     private final InputStream content;
     private final MinimumSpeed speed = new MinimumSpeed();
-    private long left;
+    private long remainingBytes;
 
     private PieceDownload(Socket socket, InputStream content, long left) {
         this.socket = socket;
         this.content = content;
-        this.left = left;
+        this.remainingBytes = left;
     }
 
     /// @throws IOException if no node, or the wrong one, answers, or if it refuses
-    static PieceDownload open(Identity identity, LeaderImageMessage.Lender lender, SharingProtocol.Request question)
+    static PieceDownload open(Identity identity, LeaderImageMessage.Lender source, SharingProtocol.Request request)
             throws IOException {
-        Socket socket = sendRequest(identity, lender, question);
+        Socket socket = sendRequest(identity, source, request);
         try {
             DataInputStream in = new DataInputStream(socket.getInputStream());
             return new PieceDownload(socket, in, SharingProtocol.readLength(in));
@@ -45,14 +45,14 @@ final class PieceDownload extends BlockInput {
 
     /// Opens a connection to the swarm's own registry on its node, or to the sender of a volume.
     ///
-    /// @param purpose `ImageDistribution.REGISTRY`, `ImageDistribution.PUSH`, or [SharingProtocol#VOLUME] and a
-    ///     request
+    /// @param purpose `ImageDistribution.REGISTRY`, `ImageDistribution.PUSH`, or [SharingProtocol#VOLUME_PREFIX]
+    ///     and a request
     /// @throws IOException if no node, or the wrong one, answers, or if it refuses
     static Socket connect(Identity identity, LeaderImageMessage.Lender keeper, String purpose) throws IOException {
         Socket socket = sendRequest(identity, keeper, new SharingProtocol.Request(purpose, 0));
         try {
             // The source of a volume may wait for its orders first.
-            socket.setSoTimeout(purpose.startsWith(SharingProtocol.VOLUME) ? 3 * SILENCE_MILLIS : SILENCE_MILLIS);
+            socket.setSoTimeout(purpose.startsWith(SharingProtocol.VOLUME_PREFIX) ? 3 * READ_TIMEOUT_MILLIS : READ_TIMEOUT_MILLIS);
             // Reads without a buffer, because the following bytes belong to the caller.
             long _ = SharingProtocol.readLength(new DataInputStream(socket.getInputStream()));
             socket.setSoTimeout(0);
@@ -63,19 +63,19 @@ final class PieceDownload extends BlockInput {
         }
     }
 
-    private static Socket sendRequest(Identity identity, LeaderImageMessage.Lender lender, SharingProtocol.Request question)
+    private static Socket sendRequest(Identity identity, LeaderImageMessage.Lender source, SharingProtocol.Request request)
             throws IOException {
         Socket socket = new Socket();
         try {
-            socket.connect(new InetSocketAddress(lender.address(), lender.port()), CONNECT_MILLIS);
-            socket.setSoTimeout(SILENCE_MILLIS);
+            socket.connect(new InetSocketAddress(source.address(), source.port()), CONNECT_TIMEOUT_MILLIS);
+            socket.setSoTimeout(READ_TIMEOUT_MILLIS);
             MutualTls.Connection connection = SharingProtocol.handshake(socket, MutualTls.Side.CLIENT, identity);
             socket = connection.socket();
             NodeName peer = SharingProtocol.peer(connection);
-            if (!peer.nodeId().equals(lender.node().value())) {
-                throw new IOException("node %s responds in place of %s".formatted(peer.nodeId(), lender.node()));
+            if (!peer.nodeId().equals(source.node().value())) {
+                throw new IOException("node %s responds in place of %s".formatted(peer.nodeId(), source.node()));
             }
-            question.write(new DataOutputStream(socket.getOutputStream()));
+            request.write(new DataOutputStream(socket.getOutputStream()));
             return socket;
         } catch (IOException | RuntimeException failed) {
             socket.close();
@@ -86,14 +86,14 @@ final class PieceDownload extends BlockInput {
     /// Fills the array if it can, because a file takes larger writes for less work.
     @Override
     public int read(byte[] into, int start, int length) throws IOException {
-        if (left <= 0) {
+        if (remainingBytes <= 0) {
             return -1;
         }
         int filled = 0;
-        while (filled < length && left > 0) {
-            long asked = System.nanoTime();
-            int count = content.read(into, start + filled, (int) Math.min(length - filled, left));
-            speed.recordRead(System.nanoTime() - asked, count);
+        while (filled < length && remainingBytes > 0) {
+            long startNanos = System.nanoTime();
+            int count = content.read(into, start + filled, (int) Math.min(length - filled, remainingBytes));
+            speed.recordRead(System.nanoTime() - startNanos, count);
             if (count < 0 && filled == 0) {
                 throw new EOFException("the other node closed the connection early");
             }
@@ -101,7 +101,7 @@ final class PieceDownload extends BlockInput {
                 break;
             }
             filled += count;
-            left -= count;
+            remainingBytes -= count;
         }
         return filled;
     }

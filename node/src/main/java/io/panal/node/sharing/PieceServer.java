@@ -34,12 +34,12 @@ final class PieceServer implements AutoCloseable {
     /// The most that a connection holds in a transfer, or in a handshake.
     private static final int CONNECTION_BYTES = 192 << 10;
 
-    private static final int CHUNK = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
     private static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(3);
     /// Time limit without progress in a transfer.
     private static final Duration STALL_LIMIT = Duration.ofSeconds(15);
     /// In place of a byte count: the registry and the sender of a volume have their own limits for silent clients.
-    private static final long UNLIMITED = -1;
+    private static final long NO_STALL_CHECK = -1;
 
     private final ImageStore store;
     private final Supplier<Optional<RegistryServer>> registry;
@@ -48,7 +48,7 @@ final class PieceServer implements AutoCloseable {
     private final FetchPermits permits = new FetchPermits();
     private final NodeLog nodeLog = new NodeLog(LOG);
     /// By node and not by address, because containers have their node's address.
-    private final Budget nodes = Budget.ofMemory("nodes that fetch data", 2, CONNECTION_BYTES);
+    private final Budget nodeBudget = Budget.ofMemory("nodes that fetch data", 2, CONNECTION_BYTES);
     private final Acceptor acceptor;
 
     private PieceServer(
@@ -61,8 +61,8 @@ final class PieceServer implements AutoCloseable {
         this.registry = registry;
         this.volumes = volumes;
         this.identity = identity;
-        var strangers = Budget.ofMemory("TLS handshakes", 1, CONNECTION_BYTES);
-        this.acceptor = Acceptor.start(socket, strangers, (client, share) -> serveWithStallCheck(client.socket(), share));
+        var handshakeBudget = Budget.ofMemory("TLS handshakes", 1, CONNECTION_BYTES);
+        this.acceptor = Acceptor.start(socket, handshakeBudget, (client, share) -> serveWithStallCheck(client.socket(), share));
     }
 
     /// @param registry the swarm's registry while this host keeps it
@@ -87,27 +87,27 @@ final class PieceServer implements AutoCloseable {
     }
 
     /// Closes a connection whose client reads nothing for a while, because a blocking write has no time limit.
-    private void serveWithStallCheck(Socket client, Budget.Share stranger) throws IOException, InterruptedException {
-        AtomicLong taken = new AtomicLong();
-        Thread serving = Thread.ofVirtual().name("image-lender").start(() -> serve(client, stranger, taken));
+    private void serveWithStallCheck(Socket client, Budget.Share handshakeShare) throws IOException, InterruptedException {
+        AtomicLong sentBytes = new AtomicLong();
+        Thread serving = Thread.ofVirtual().name("image-lender").start(() -> serve(client, handshakeShare, sentBytes));
         long before = -1;
         while (!serving.join(STALL_LIMIT)) {
-            long now = taken.get();
-            if (now != UNLIMITED && (now == before || now == 0)) {
+            long now = sentBytes.get();
+            if (now != NO_STALL_CHECK && (now == before || now == 0)) {
                 client.close();
             }
             before = now;
         }
     }
 
-    private void serve(Socket client, Budget.Share stranger, AtomicLong taken) {
+    private void serve(Socket client, Budget.Share handshakeShare, AtomicLong sentBytes) {
         try {
             MutualTls.Connection connection = SharingProtocol.handshake(client, MutualTls.Side.SERVER, identity);
             try (Socket socket = connection.socket()) {
                 NodeName peer = SharingProtocol.peer(connection);
-                stranger.close();
-                try (Budget.Share share = nodes.take(peer.nodeId(), 1, Thread.currentThread()::interrupt)) {
-                    respond(socket, peer, share, taken);
+                handshakeShare.close();
+                try (Budget.Share share = nodeBudget.take(peer.nodeId(), 1, Thread.currentThread()::interrupt)) {
+                    respond(socket, peer, share, sentBytes);
                 }
             }
         } catch (IOException gone) {
@@ -120,30 +120,30 @@ final class PieceServer implements AutoCloseable {
         }
     }
 
-    private void respond(Socket socket, NodeName peer, Budget.Share share, AtomicLong taken)
+    private void respond(Socket socket, NodeName peer, Budget.Share share, AtomicLong sentBytes)
             throws IOException, InterruptedException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
-        SharingProtocol.Request question = SharingProtocol.Request.read(new DataInputStream(socket.getInputStream()));
-        if (question.piece().startsWith(SharingProtocol.VOLUME)) {
-            taken.set(UNLIMITED);
+        SharingProtocol.Request request = SharingProtocol.Request.read(new DataInputStream(socket.getInputStream()));
+        if (request.piece().startsWith(SharingProtocol.VOLUME_PREFIX)) {
+            sentBytes.set(NO_STALL_CHECK);
             sendVolume(
-                    socket, out, new Id<>(peer.nodeId()), question.piece().substring(SharingProtocol.VOLUME.length()));
+                    socket, out, new Id<>(peer.nodeId()), request.piece().substring(SharingProtocol.VOLUME_PREFIX.length()));
             return;
         }
-        if (!permits.consume(peer.nodeId(), question.piece(), PERMIT_TIMEOUT)) {
-            nodeLog.log(WARNING, "refused to send part of an image node=" + peer, () -> "piece=" + question.piece());
+        if (!permits.consume(peer.nodeId(), request.piece(), PERMIT_TIMEOUT)) {
+            nodeLog.log(WARNING, "refused to send part of an image node=" + peer, () -> "piece=" + request.piece());
             SharingProtocol.refuse(out, "the leader has not allowed node %s to fetch it".formatted(peer.nodeId()));
             return;
         }
         Optional<RegistryServer> here = registry.get();
-        if (!List.of(ImageDistribution.REGISTRY, ImageDistribution.PUSH).contains(question.piece())) {
-            sendPiece(question, out, taken, share);
+        if (!List.of(ImageDistribution.REGISTRY, ImageDistribution.PUSH).contains(request.piece())) {
+            sendPiece(request, out, sentBytes, share);
         } else if (here.isEmpty()) {
             SharingProtocol.refuse(out, "this node does not keep the registry");
-        } else if (question.piece().equals(ImageDistribution.PUSH)) {
+        } else if (request.piece().equals(ImageDistribution.PUSH)) {
             permitPush(socket, out, here.get());
         } else {
-            taken.set(UNLIMITED);
+            sentBytes.set(NO_STALL_CHECK);
             connectRegistry(socket, out, here.get().address(), share);
         }
     }
@@ -165,10 +165,10 @@ final class PieceServer implements AutoCloseable {
         response.send(client);
     }
 
-    private static void permitPush(Socket client, DataOutputStream out, RegistryServer here) throws IOException {
+    private static void permitPush(Socket client, DataOutputStream out, RegistryServer server) throws IOException {
         SharingProtocol.writeLength(out, 0);
         out.flush();
-        out.writeUTF(here.permit(SharingProtocol.readPush(new DataInputStream(client.getInputStream()))));
+        out.writeUTF(server.permit(SharingProtocol.readPush(new DataInputStream(client.getInputStream()))));
         out.flush();
     }
 
@@ -181,19 +181,19 @@ final class PieceServer implements AutoCloseable {
     }
 
     private void sendPiece(
-            SharingProtocol.Request question, DataOutputStream out, AtomicLong taken, Budget.Share share)
+            SharingProtocol.Request request, DataOutputStream out, AtomicLong sentBytes, Budget.Share share)
             throws IOException {
-        Optional<Long> size = store.size(question.piece());
-        if (size.isEmpty() || question.offset() < 0 || question.offset() > size.get()) {
-            SharingProtocol.refuse(out, "%s is not here".formatted(question.piece()));
+        Optional<Long> size = store.size(request.piece());
+        if (size.isEmpty() || request.offset() < 0 || request.offset() > size.get()) {
+            SharingProtocol.refuse(out, "%s is not here".formatted(request.piece()));
             return;
         }
-        SharingProtocol.writeLength(out, size.get() - question.offset());
-        try (InputStream content = store.open(question.piece(), question.offset())) {
-            byte[] chunk = new byte[CHUNK];
+        SharingProtocol.writeLength(out, size.get() - request.offset());
+        try (InputStream content = store.open(request.piece(), request.offset())) {
+            byte[] chunk = new byte[CHUNK_BYTES];
             for (int count = content.read(chunk); count >= 0; count = content.read(chunk)) {
                 out.write(chunk, 0, count);
-                taken.addAndGet(count);
+                sentBytes.addAndGet(count);
                 share.touch();
             }
         }

@@ -43,7 +43,7 @@ public final class SharedImages implements AutoCloseable {
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
 
     /// Even names of the greatest length stay below the leader's limit for a message.
-    private static final int KEYS_AT_ONCE = 400;
+    private static final int KEYS_PER_REQUEST = 400;
 
     private final Optional<ImageStore> store;
     private final int port;
@@ -52,17 +52,17 @@ public final class SharedImages implements AutoCloseable {
     private volatile Optional<Membership> membership = Optional.empty();
     /// Number of the open session; 0 if there is none.
     private long session;
-    private long sessions;
-    private long requests;
+    private long sessionCount;
+    private long lastRequestId;
     private final Map<Long, LeaderImageMessage.Reply> responses = new HashMap<>();
-    private final Set<Long> asked = new TreeSet<>();
+    private final Set<Long> pendingRequests = new TreeSet<>();
     private volatile Optional<Registry> registry = Optional.empty();
     private volatile Optional<VolumeProvider> volumes = Optional.empty();
 
     /// Sends messages to the swarm's leader.
     public interface Leader {
         /// Drops the message if no session is open.
-        void send(NodeImageMessage word);
+        void send(NodeImageMessage message);
     }
 
     /// This host's part of the swarm's own registry.
@@ -103,9 +103,9 @@ public final class SharedImages implements AutoCloseable {
 
     /// Volumes use the port and the certificates that images use.
     ///
-    /// @param part empty refuses all requests
-    public void setVolumes(Optional<VolumeProvider> part) {
-        volumes = part;
+    /// @param provider empty refuses all requests
+    public void setVolumes(Optional<VolumeProvider> provider) {
+        volumes = provider;
     }
 
     /// Opens the connection on which another node sends a volume.
@@ -113,7 +113,7 @@ public final class SharedImages implements AutoCloseable {
     /// @throws RefusedException with that node's reason
     public Socket connectToVolume(VolumeOrder.FromNode source, String request) throws IOException {
         var lender = new LeaderImageMessage.Lender(source.node(), source.address(), source.port());
-        return PieceDownload.connect(identity(), lender, SharingProtocol.VOLUME + request);
+        return PieceDownload.connect(identity(), lender, SharingProtocol.VOLUME_PREFIX + request);
     }
 
     private record Membership(Identity identity, Leader leader, Optional<PieceServer> server) {}
@@ -153,8 +153,8 @@ public final class SharedImages implements AutoCloseable {
     }
 
     /// Registers what receives news about the swarm's registry; call it before this node enters a swarm.
-    public void setRegistry(Registry part) {
-        registry = Optional.of(part);
+    public void setRegistry(Registry listener) {
+        registry = Optional.of(listener);
     }
 
     /// Call this when the node has entered a swarm.
@@ -180,7 +180,7 @@ public final class SharedImages implements AutoCloseable {
     /// Call this when a session with the leader has opened.
     public void onSessionOpened() {
         updateAndSignal(() -> {
-            session = ++sessions;
+            session = ++sessionCount;
             membership.ifPresent(now -> now.leader()
                     .send(new NodeImageMessage.Lends(now.server().map(PieceServer::port).orElse(0))));
         });
@@ -223,8 +223,8 @@ public final class SharedImages implements AutoCloseable {
     }
 
     /// Handles a message of the leader; never blocks.
-    public void onLeaderMessage(LeaderImageMessage word) {
-        switch (word) {
+    public void onLeaderMessage(LeaderImageMessage message) {
+        switch (message) {
             case LeaderImageMessage.Asks(String image) -> {
                 Thread _ = Thread.ofVirtual().name("image-pieces").start(() -> send(reportStoredPieces(image)));
             }
@@ -239,7 +239,7 @@ public final class SharedImages implements AutoCloseable {
             }
             case LeaderImageMessage.Reply reply ->
                 updateAndSignal(() -> {
-                    if (asked.contains(reply.request())) {
+                    if (pendingRequests.contains(reply.request())) {
                         responses.put(reply.request(), reply);
                     }
                 });
@@ -259,8 +259,8 @@ public final class SharedImages implements AutoCloseable {
         }
     }
 
-    void send(NodeImageMessage word) {
-        updateAndSignal(() -> membership.ifPresent(now -> now.leader().send(word)));
+    void send(NodeImageMessage message) {
+        updateAndSignal(() -> membership.ifPresent(now -> now.leader().send(message)));
     }
 
     /// Returns a source that fetches an image piece by piece; close it after the pull.
@@ -273,9 +273,9 @@ public final class SharedImages implements AutoCloseable {
     /// Asks the leader where to fetch a piece, and waits for a free place.
     ///
     /// @return empty if no leader answers: fetch the piece from the registry without reporting it
-    Optional<LeaderImageMessage.Source> findSource(String image, String piece, List<Id<Node>> without)
+    Optional<LeaderImageMessage.Source> findSource(String image, String piece, List<Id<Node>> excludedNodes)
             throws InterruptedException {
-        return queryLeader(LeaderImageMessage.Source.class, request -> new NodeImageMessage.Seeks(request, image, piece, without));
+        return queryLeader(LeaderImageMessage.Source.class, request -> new NodeImageMessage.Seeks(request, image, piece, excludedNodes));
     }
 
     /// Asks the leader which of these images its services need.
@@ -284,8 +284,8 @@ public final class SharedImages implements AutoCloseable {
     /// @return all keys if no leader answers, or if this node is in no swarm
     public Set<String> findNeeded(List<String> keys) throws InterruptedException {
         Set<String> needed = new HashSet<>();
-        for (int from = 0; from < keys.size(); from += KEYS_AT_ONCE) {
-            List<String> some = keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE));
+        for (int from = 0; from < keys.size(); from += KEYS_PER_REQUEST) {
+            List<String> some = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_REQUEST));
             Optional<LeaderImageMessage.Needs> response =
                     queryLeader(LeaderImageMessage.Needs.class, request -> new NodeImageMessage.Spares(request, some));
             if (response.isEmpty()) {
@@ -330,33 +330,33 @@ public final class SharedImages implements AutoCloseable {
                                 "the node that keeps the registry is unreachable or no manager: `panal registry` on a manager then opens an empty one"));
     }
 
-    private <T extends LeaderImageMessage.Reply> Optional<T> queryLeader(Class<T> kind, LongFunction<NodeImageMessage> question)
+    private <T extends LeaderImageMessage.Reply> Optional<T> queryLeader(Class<T> kind, LongFunction<NodeImageMessage> requestFactory)
             throws InterruptedException {
         try (var _ = HeldLock.lockInterruptibly(lock)) {
-            Deadline found = Deadline.after(LEADER_TIMEOUT);
-            while (membership.isPresent() && (session > 0 || !found.isOver())) {
+            Deadline deadline = Deadline.after(LEADER_TIMEOUT);
+            while (membership.isPresent() && (session > 0 || !deadline.isOver())) {
                 if (session == 0) {
-                    boolean _ = changed.await(found.remaining().toNanos(), TimeUnit.NANOSECONDS);
+                    boolean _ = changed.await(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
                     continue;
                 }
-                long request = ++requests;
-                Optional<LeaderImageMessage.Reply> response = sendAndAwaitReply(request, question.apply(request), membership.get());
+                long request = ++lastRequestId;
+                Optional<LeaderImageMessage.Reply> response = sendAndAwaitReply(request, requestFactory.apply(request), membership.get());
                 if (response.isPresent()) {
                     return response.map(kind::cast);
                 }
-                found = Deadline.after(LEADER_TIMEOUT);
+                deadline = Deadline.after(LEADER_TIMEOUT);
             }
             return Optional.empty();
         }
     }
 
     /// @return empty if the session ended first
-    private Optional<LeaderImageMessage.Reply> sendAndAwaitReply(long request, NodeImageMessage question, Membership now)
+    private Optional<LeaderImageMessage.Reply> sendAndAwaitReply(long request, NodeImageMessage message, Membership now)
             throws InterruptedException {
         long current = session;
-        asked.add(request);
+        pendingRequests.add(request);
         try {
-            now.leader().send(question);
+            now.leader().send(message);
             while (session == current && !responses.containsKey(request)) {
                 changed.await();
             }
@@ -365,14 +365,14 @@ public final class SharedImages implements AutoCloseable {
             now.leader().send(new NodeImageMessage.Ends(request));
             throw stopped;
         } finally {
-            asked.remove(request);
+            pendingRequests.remove(request);
             responses.remove(request);
         }
     }
 
     /// @throws IOException also if this node has left the swarm
-    PieceDownload openPiece(LeaderImageMessage.Lender lender, SharingProtocol.Request question) throws IOException {
-        return PieceDownload.open(identity(), lender, question);
+    PieceDownload openPiece(LeaderImageMessage.Lender source, SharingProtocol.Request request) throws IOException {
+        return PieceDownload.open(identity(), source, request);
     }
 
     private Identity identity() throws IOException {

@@ -41,7 +41,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
     /// Sources of the pieces that are being fetched, by digest.
     private final Map<String, LeaderImageMessage.Source> sources = new ConcurrentHashMap<>();
 
-    private final Map<String, Set<Id<Node>>> failed = new ConcurrentHashMap<>();
+    private final Map<String, Set<Id<Node>>> failedNodes = new ConcurrentHashMap<>();
 
     SharedOrigin(SharedImages sharing, Digest image, Origin registry) {
         this.sharing = sharing;
@@ -102,9 +102,9 @@ public final class SharedOrigin implements Origin, AutoCloseable {
 
     private Optional<LeaderImageMessage.Lender> findPeer(String piece) throws InterruptedIOException {
         try {
-            List<Id<Node>> without = List.copyOf(failed.getOrDefault(piece, Set.of()));
+            List<Id<Node>> without = List.copyOf(failedNodes.getOrDefault(piece, Set.of()));
             Optional<LeaderImageMessage.Source> source = sharing.findSource(image, piece, without);
-            source.ifPresent(told -> sources.put(piece, told));
+            source.ifPresent(assigned -> sources.put(piece, assigned));
             return source.flatMap(LeaderImageMessage.Source::lender);
         } catch (InterruptedException _) {
             throw Interrupts.failure("context canceled");
@@ -142,7 +142,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
 
     private Optional<LeaderImageMessage.Source> endTransfer(String piece) {
         Optional<LeaderImageMessage.Source> source = Optional.ofNullable(sources.remove(piece));
-        source.ifPresent(told -> sharing.send(new NodeImageMessage.Ends(told.request())));
+        source.ifPresent(assigned -> sharing.send(new NodeImageMessage.Ends(assigned.request())));
         return source;
     }
 
@@ -161,11 +161,11 @@ public final class SharedOrigin implements Origin, AutoCloseable {
                     INFO,
                     () -> "could not fetch part of an image node=%s piece=%s reason=%s"
                             .formatted(lender.get(), piece, reason.getMessage()));
-            boolean _ = failed.computeIfAbsent(piece, _ -> new TreeSet<>()).add(lender.get());
+            boolean _ = failedNodes.computeIfAbsent(piece, _ -> new TreeSet<>()).add(lender.get());
             return Optional.of(Duration.ZERO);
         }
         Optional<Duration> pause = registry.retryDelay(blob, failures, reason);
-        return pause.isEmpty() && failed.remove(piece) != null ? Optional.of(Duration.ofSeconds(1)) : pause;
+        return pause.isEmpty() && failedNodes.remove(piece) != null ? Optional.of(Duration.ofSeconds(1)) : pause;
     }
 
     /// Tells the leader which pieces were not fetched completely.

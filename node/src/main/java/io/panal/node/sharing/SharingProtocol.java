@@ -18,11 +18,11 @@ import java.util.List;
 /// for a refusal.
 final class SharingProtocol {
     /// Instead of a digest, this begins the request for a volume.
-    static final String VOLUME = "volume ";
+    static final String VOLUME_PREFIX = "volume ";
 
-    private static final int GIVEN = 0;
-    private static final int REFUSED = 1;
-    private static final int RESPONSE_MILLIS = 10_000;
+    private static final int STATUS_OK = 0;
+    private static final int STATUS_REFUSED = 1;
+    private static final int RESPONSE_TIMEOUT_MILLIS = 10_000;
 
     private SharingProtocol() {}
 
@@ -55,7 +55,7 @@ final class SharingProtocol {
     ///
     /// @return the bearer token for the push
     static String requestPushToken(Socket keeper, OwnRegistry.Push push) throws IOException {
-        keeper.setSoTimeout(RESPONSE_MILLIS);
+        keeper.setSoTimeout(RESPONSE_TIMEOUT_MILLIS);
         DataOutputStream out = new DataOutputStream(keeper.getOutputStream());
         out.writeUTF(push.path());
         out.writeUTF(push.tag());
@@ -69,12 +69,12 @@ final class SharingProtocol {
     }
 
     static void writeLength(DataOutputStream out, long bytes) throws IOException {
-        out.writeByte(GIVEN);
+        out.writeByte(STATUS_OK);
         out.writeLong(bytes);
     }
 
     static void refuse(DataOutputStream out, String reason) throws IOException {
-        out.writeByte(REFUSED);
+        out.writeByte(STATUS_REFUSED);
         out.writeUTF(reason);
         out.flush();
     }
@@ -86,7 +86,7 @@ final class SharingProtocol {
             throw new EOFException(
                     "the other node gave no response: it is restarting, or refuses this node's certificate");
         }
-        if (response != GIVEN) {
+        if (response != STATUS_OK) {
             // The reason goes to the log, and the other node may be compromised.
             throw new SharedImages.RefusedException(
                     "%.500s".formatted(in.readUTF()).replaceAll("\\p{Cc}", "?"));

@@ -22,23 +22,23 @@ final class StoredPieces {
     }
 
     /// Visits each digest once, because an index may refer to another many times.
-    private static void collect(ImageStore store, String image, Set<String> here) throws IOException {
-        if (here.contains(image) || store.size(image).isEmpty()) {
+    private static void collect(ImageStore store, String image, Set<String> digests) throws IOException {
+        if (digests.contains(image) || store.size(image).isEmpty()) {
             return;
         }
-        here.add(image);
+        digests.add(image);
         switch (Manifest.parse(store.readAll(image), "")) {
             case Manifest.Index index -> {
-                for (Descriptor one : index.manifests()) {
-                    collect(store, one.digest().toString(), here);
+                for (Descriptor descriptor : index.manifests()) {
+                    collect(store, descriptor.digest().toString(), digests);
                 }
             }
-            case Manifest.Image one -> {
-                List<Descriptor> parts = new ArrayList<>(one.layers());
-                parts.add(one.config());
+            case Manifest.Image manifest -> {
+                List<Descriptor> parts = new ArrayList<>(manifest.layers());
+                parts.add(manifest.config());
                 for (Descriptor part : parts) {
                     if (store.size(part.digest().toString()).isPresent()) {
-                        here.add(part.digest().toString());
+                        digests.add(part.digest().toString());
                     }
                 }
             }

@@ -46,7 +46,7 @@ final class ActiveMembership implements AutoCloseable {
 
     private final SwarmNode.Host host;
     private final SwarmFiles files;
-    private final Runnable changed;
+    private final Runnable onChange;
     private final Identity identity;
     private final NodeKeys keys;
     private final ManagerLinks links;
@@ -61,16 +61,16 @@ final class ActiveMembership implements AutoCloseable {
 
     /// Starts nothing.
     ///
-    /// @param changed runs when the facts may have changed; must not block
-    ActiveMembership(SwarmNode.Host host, SwarmFiles files, Saved saved, Runnable changed) throws IOException {
+    /// @param onChange runs when the facts may have changed; must not block
+    ActiveMembership(SwarmNode.Host host, SwarmFiles files, Saved saved, Runnable onChange) throws IOException {
         this.host = host;
         this.files = files;
-        this.changed = changed;
+        this.onChange = onChange;
         details = saved.details();
         identity = new Identity(saved.credentials());
         keys = new NodeKeys(identity, files.certificates());
         links = new ManagerLinks(identity);
-        contact = new LeaderContact(details.managers(), changed);
+        contact = new LeaderContact(details.managers(), onChange);
         description = NodeDescription.of(host);
         var connection = new WorkerRole.Connection(identity, contact, this::sessionManagers, this::dialAddress);
         agent = new WorkerRole(host, buildHello(""), connection, this::onStreamOpened);
@@ -79,21 +79,21 @@ final class ActiveMembership implements AutoCloseable {
     record Saved(Details details, Credentials credentials) {}
 
     NodeFacts facts() throws IOException {
-        LeaderContact.ContactState heard = contact.snapshot();
+        LeaderContact.ContactState contactState = contact.snapshot();
         Optional<HostAddress> address = currentAddress();
         NodeFacts.Address other = address.isPresent() ? NodeFacts.Address.CHANGED : NodeFacts.Address.GONE;
         var disk = new NodeFacts.Disk(
                 details.manager(),
-                !details.managers().equals(heard.managers()),
+                !details.managers().equals(contactState.managers()),
                 Files.exists(files.log()),
                 Consensus.readLogId(files.log()),
                 canWriteLog());
         return new NodeFacts(
-                heard.orders(),
-                heard.generation(),
-                heard.session(),
+                contactState.orders(),
+                contactState.generation(),
+                contactState.session(),
                 address.equals(details.hostAddress()) ? NodeFacts.Address.SAME : other,
-                keys.facts(heard.trust(), cluster().isPresent()),
+                keys.facts(contactState.trust(), cluster().isPresent()),
                 disk,
                 manager.map(ManagerRole::memberStatus).orElse(NodeFacts.Member.CLOSED));
     }
@@ -191,10 +191,10 @@ final class ActiveMembership implements AutoCloseable {
     }
 
     /// With a log that cannot be opened, the role starts halted.
-    ManagerRole startManager(ManagerRole.StartMode beginning) throws IOException {
+    ManagerRole startManager(ManagerRole.StartMode startMode) throws IOException {
         ConsensusSettings settings = settings();
-        var endings = new ManagerRole.ExitCallbacks(changed, changed, contact::onNewerGeneration, host.onFatalError());
-        var role = new ManagerRole(settings, identity, beginning, links, endings);
+        var callbacks = new ManagerRole.ExitCallbacks(onChange, onChange, contact::onNewerGeneration, host.onFatalError());
+        var role = new ManagerRole(settings, identity, startMode, links, callbacks);
         Runnable _ = role.state().watch((before, batch, _) -> {
             ClusterEvents.of(before, batch).forEach(host.events()::publish);
             host.events().publishTasks(() -> ClusterEvents.ofTasks(before, batch));
@@ -208,7 +208,7 @@ final class ActiveMembership implements AutoCloseable {
                         Optional.of(settings.listen().getPort()));
         manager = Optional.of(role);
         // The keys of a new log are not saved yet.
-        if (!(beginning instanceof ManagerRole.StartMode.Bootstrap)) {
+        if (!(startMode instanceof ManagerRole.StartMode.Bootstrap)) {
             startAutolock();
         }
         return role;
@@ -247,14 +247,14 @@ final class ActiveMembership implements AutoCloseable {
     }
 
     private void keepPreviousLog() throws IOException {
-        LeaderContact.ContactState heard = contact.snapshot();
+        LeaderContact.ContactState contactState = contact.snapshot();
         store(details.withManagerRole(false));
         Consensus.archiveSupersededLog(
                 files.log(),
                 files.previousLog(),
                 Math.max(
-                        heard.generation(),
-                        heard.orders().map(Membership.Orders::generation).orElse(0L)));
+                        contactState.generation(),
+                        contactState.orders().map(Membership.Orders::generation).orElse(0L)));
         LOG.log(
                 WARNING,
                 "another manager restarted the swarm with --force-new-cluster; this node is a worker now. Its previous log is kept in "

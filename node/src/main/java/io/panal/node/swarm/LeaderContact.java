@@ -30,71 +30,71 @@ final class LeaderContact {
             String leader,
             Optional<String> otherHost) {}
 
-    private final Runnable changed;
+    private final Runnable onChange;
     private Optional<Membership.Orders> orders = Optional.empty();
-    private Assignments.Trust trust = Assignments.Trust.UNSAID;
+    private Assignments.Trust trust = Assignments.Trust.UNCHANGED;
     private List<String> managers;
     private long generation;
     private String leader;
     private boolean isOpen;
     private Optional<String> otherHost = Optional.empty();
-    private Optional<Deadline> seeks = Optional.empty();
-    private Deadline trustsLog = Deadline.after(LOG_TRUST_PERIOD);
+    private Optional<Deadline> reconnectDeadline = Optional.empty();
+    private Deadline logTrustDeadline = Deadline.after(LOG_TRUST_PERIOD);
 
-    /// @param changed must not block
-    LeaderContact(List<String> managers, Runnable changed) {
+    /// @param onChange must not block
+    LeaderContact(List<String> managers, Runnable onChange) {
         this.managers = managers;
         leader = managers.getFirst();
-        this.changed = changed;
+        this.onChange = onChange;
     }
 
     synchronized ContactState snapshot() {
-        Session without =
-                seeks.map(end -> end.isOver() ? Session.LOST : Session.SEEKING).orElse(Session.STOPPED);
-        Session session = isOpen ? Session.OPEN : without;
-        Session shown = otherHost.isPresent() ? Session.REFUSED : session;
-        return new ContactState(orders, trust, managers, generation, shown, leader, otherHost);
+        Session disconnectedState =
+                reconnectDeadline.map(end -> end.isOver() ? Session.LOST : Session.SEEKING).orElse(Session.STOPPED);
+        Session session = isOpen ? Session.OPEN : disconnectedState;
+        Session effectiveSession = otherHost.isPresent() ? Session.REFUSED : session;
+        return new ContactState(orders, trust, managers, generation, effectiveSession, leader, otherHost);
     }
 
     /// The agent starts, or its session has ended.
     synchronized void onConnecting() {
-        if (isOpen || seeks.isEmpty()) {
-            seeks = Optional.of(Deadline.after(RECONNECT_TIMEOUT));
+        if (isOpen || reconnectDeadline.isEmpty()) {
+            reconnectDeadline = Optional.of(Deadline.after(RECONNECT_TIMEOUT));
             onLeaderChanged();
         }
         isOpen = false;
     }
 
     synchronized void onLeaderChanged() {
-        trustsLog = Deadline.after(LOG_TRUST_PERIOD);
+        logTrustDeadline = Deadline.after(LOG_TRUST_PERIOD);
     }
 
     synchronized boolean trustsLog() {
-        return !trustsLog.isOver();
+        return !logTrustDeadline.isOver();
     }
 
-    synchronized void onOrdersReceived(String by, Assignments given) {
+    synchronized void onOrdersReceived(String leaderAddress, Assignments assignments) {
         ContactState before = snapshot();
-        leader = by;
+        leader = leaderAddress;
         isOpen = true;
-        orders = given.membership();
-        trust = given.trust();
-        managers = given.managers().isEmpty() ? managers : given.managers();
+        orders = assignments.membership();
+        trust = assignments.trust();
+        managers = assignments.managers().isEmpty() ? managers : assignments.managers();
         if (!snapshot().equals(before)) {
-            changed.run();
+            onChange.run();
         }
     }
 
     synchronized void onIdentityTaken(Downward.Taken taken) {
-        seeks = Optional.of(Deadline.after(RECONNECT_TIMEOUT));
+        reconnectDeadline = Optional.of(Deadline.after(RECONNECT_TIMEOUT));
         otherHost = otherHost.or(() -> taken.isAlive() ? Optional.of(taken.address()) : Optional.empty());
-        changed.run();
+        onChange.run();
     }
 
     /// Another manager has recreated the swarm, and has proven it.
-    synchronized void onNewerGeneration(long by) {
-        generation = Math.max(generation, by);
-        changed.run();
+    synchronized void onNewerGeneration(long newGeneration) {
+        generation = Math.max(generation, newGeneration);
+        onChange.run();
     }
 
     synchronized void addManagers(Collection<String> more) {

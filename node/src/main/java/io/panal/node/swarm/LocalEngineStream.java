@@ -12,7 +12,7 @@ import java.util.Optional;
 /// A connection to this node's own engine: it works without a leader.
 record LocalEngineStream(SocketChannel socket) implements ByteStream {
     private static final System.Logger LOG = System.getLogger(LocalEngineStream.class.getName());
-    private static final int PIECE_BYTES = 32 << 10;
+    private static final int BUFFER_BYTES = 32 << 10;
 
     static LocalEngineStream open(Path socket) throws IOException {
         return new LocalEngineStream(SocketChannel.open(UnixDomainSocketAddress.of(socket)));
@@ -20,7 +20,7 @@ record LocalEngineStream(SocketChannel socket) implements ByteStream {
 
     @Override
     public Optional<byte[]> receive() throws IOException {
-        ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+        ByteBuffer piece = ByteBuffer.allocate(BUFFER_BYTES);
         if (socket.read(piece) < 0) {
             return Optional.empty();
         }

@@ -34,9 +34,9 @@ public record MembershipFile(Path path) {
         /// The addresses of a request, for a node without an id.
         ///
         /// @param managers none for the only manager
-        static Details fromRequest(Swarm.Addresses asked, List<String> managers, NodeOptions options) throws IOException {
-            NodeAddresses.HostPort listen = NodeAddresses.resolveListen(asked.listen());
-            String named = options.addressToAdvertise(asked.advertise(), listen);
+        static Details fromRequest(Swarm.Addresses requested, List<String> managers, NodeOptions options) throws IOException {
+            NodeAddresses.HostPort listen = NodeAddresses.resolveListen(requested.listen());
+            String named = options.addressToAdvertise(requested.advertise(), listen);
             NodeAddresses.HostPort advertise = NodeAddresses.resolveAdvertise(
                     named, listen, managers.isEmpty() ? "" : NodeAddresses.hostOf(managers.getFirst()));
             boolean isFixed =
@@ -47,21 +47,21 @@ public record MembershipFile(Path path) {
                     false,
                     listen.toString(),
                     advertise.toString(),
-                    NodeAddresses.resolveDataPath(asked.dataPath(), advertise),
+                    NodeAddresses.resolveDataPath(requested.dataPath(), advertise),
                     managers.isEmpty() ? List.of(advertise.toString()) : managers,
                     HostAddress.forAdvertisedAddress(advertise.host(), isFixed));
         }
 
         /// The same node after a request, which keeps the addresses that it does not name.
-        Details withAddresses(Swarm.Addresses asked) throws IOException {
-            NodeAddresses.HostPort listen = NodeAddresses.resolveListen(asked.listen());
+        Details withAddresses(Swarm.Addresses requested) throws IOException {
+            NodeAddresses.HostPort listen = NodeAddresses.resolveListen(requested.listen());
             SwarmPorts.requireUsable(listen.toString(), listenAddress);
-            if (!asked.advertise().isEmpty()) {
-                return fromRequest(asked, List.of(), NodeOptions.NONE)
+            if (!requested.advertise().isEmpty()) {
+                return fromRequest(requested, List.of(), NodeOptions.NONE)
                         .withIds(clusterId, nodeId)
                         .withManagerRole(manager);
             }
-            String dataPath = NodeAddresses.resolveDataPath(asked.dataPath(), new NodeAddresses.HostPort(dataPathAddress, 0));
+            String dataPath = NodeAddresses.resolveDataPath(requested.dataPath(), new NodeAddresses.HostPort(dataPathAddress, 0));
             String previousPort = listenAddress.substring(listenAddress.lastIndexOf(':'));
             String advertised = advertiseAddress.replaceFirst(previousPort + "$", ":" + listen.port());
             return new Details(

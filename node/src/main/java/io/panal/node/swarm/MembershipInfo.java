@@ -24,7 +24,7 @@ final class MembershipInfo {
     static Swarm.Membership of(SwarmMembership membership) {
         return switch (membership.state()) {
             case State.Outside _ -> Swarm.Membership.none();
-            case State.Joining(Details asked) -> of(asked, "pending");
+            case State.Joining(Details joining) -> of(joining, "pending");
             case State.Locked(Details details) ->
                 new Swarm.Membership(
                         "",

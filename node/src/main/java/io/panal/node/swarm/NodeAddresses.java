@@ -25,7 +25,7 @@ public final class NodeAddresses {
             "%s must be a non-zero IP address or network interface (with optional port number)";
 
     /// Devices that container engines create: bridges, veth pairs and the node's endpoint in the ingress network.
-    private static final Pattern OWN_DEVICES = Pattern.compile("(panal|docker|veth).*|br-[0-9a-f]{12}");
+    private static final Pattern ENGINE_INTERFACES = Pattern.compile("(panal|docker|veth).*|br-[0-9a-f]{12}");
 
     /// @param host an IP address
     public record HostPort(String host, int port) {
@@ -43,16 +43,16 @@ public final class NodeAddresses {
 
     /// @param text empty means every address of this host
     static HostPort resolveListen(String text) throws IOException {
-        HostPort given = split(text.isEmpty() ? "0.0.0.0" : text, MANAGER_PORT);
-        return new HostPort(resolveAddress(given.host(), "listen address", true), given.port());
+        HostPort parsed = split(text.isEmpty() ? "0.0.0.0" : text, MANAGER_PORT);
+        return new HostPort(resolveAddress(parsed.host(), "listen address", true), parsed.port());
     }
 
     /// @param text if empty, chooses this host's only address, or the one that routes to the remote
     /// @param remote a manager's host; empty if there is none yet
     static HostPort resolveAdvertise(String text, HostPort listen, String remote) throws IOException {
         if (!text.isEmpty()) {
-            HostPort given = split(text, listen.port());
-            return new HostPort(resolveAddress(given.host(), "advertise address", false), given.port());
+            HostPort parsed = split(text, listen.port());
+            return new HostPort(resolveAddress(parsed.host(), "advertise address", false), parsed.port());
         }
         if (!InetAddress.getByName(listen.host()).isAnyLocalAddress()) {
             return listen;
@@ -65,13 +65,13 @@ public final class NodeAddresses {
         return text.isEmpty() ? advertise.host() : resolveAddress(text, "data path address", false);
     }
 
-    public static HostPort split(String text, int port) throws HttpRefusal {
+    public static HostPort split(String text, int defaultPort) throws HttpRefusal {
         int colon = text.lastIndexOf(':');
         boolean hasPort = colon >= 0 && (text.indexOf(':') == colon || text.charAt(colon - 1) == ']');
         String host = hasPort ? text.substring(0, colon) : text;
         String bare = host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
         if (!hasPort) {
-            return new HostPort(bare, port);
+            return new HostPort(bare, defaultPort);
         }
         String digits = text.substring(colon + 1);
         if (!digits.matches("[0-9]{1,5}") || Integer.parseInt(digits) > 65_535) {
@@ -114,22 +114,22 @@ public final class NodeAddresses {
         return text.matches("([0-9]+\\.){3}[0-9]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
     }
 
-    private static String resolveAddress(String text, String what, boolean any) throws IOException {
+    private static String resolveAddress(String text, String description, boolean allowsWildcard) throws IOException {
         Optional<NetworkInterface> device = Optional.ofNullable(NetworkInterface.getByName(text));
         if (device.isPresent()) {
-            return firstAddressOf(device.get(), text, what);
+            return firstAddressOf(device.get(), text, description);
         }
         if (!isIpLiteral(text)) {
-            throw new HttpRefusal(400, NOT_AN_ADDRESS.formatted(what));
+            throw new HttpRefusal(400, NOT_AN_ADDRESS.formatted(description));
         }
         try {
             InetAddress address = InetAddress.getByName(text);
-            if (address.isAnyLocalAddress() && !any) {
-                throw new HttpRefusal(400, NOT_AN_ADDRESS.formatted(what));
+            if (address.isAnyLocalAddress() && !allowsWildcard) {
+                throw new HttpRefusal(400, NOT_AN_ADDRESS.formatted(description));
             }
             return Cidr.formatAddress(address);
         } catch (UnknownHostException _) {
-            throw new HttpRefusal(400, NOT_AN_ADDRESS.formatted(what));
+            throw new HttpRefusal(400, NOT_AN_ADDRESS.formatted(description));
         }
     }
 
@@ -148,7 +148,7 @@ public final class NodeAddresses {
     /// Returns the host's only IPv4 address, or its only IPv6 address if it has no IPv4.
     private static String soleHostAddress() throws IOException {
         List<InetAddress> all = Collections.list(NetworkInterface.getNetworkInterfaces()).stream()
-                .filter(device -> !OWN_DEVICES.matcher(device.getName()).matches())
+                .filter(device -> !ENGINE_INTERFACES.matcher(device.getName()).matches())
                 .flatMap(device -> Collections.list(device.getInetAddresses()).stream())
                 .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
                 .filter(HostAddresses::isPermanent)

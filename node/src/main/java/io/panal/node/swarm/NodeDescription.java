@@ -51,9 +51,9 @@ public final class NodeDescription {
     /// The scheduler gives a task only to a node that names its drivers here.
     private static List<Node.Plugin> plugins() {
         return Stream.of(
-                        Drivers.OF_LOGS.stream().map(name -> new Node.Plugin("Log", name)),
+                        Drivers.LOG_DRIVERS.stream().map(name -> new Node.Plugin("Log", name)),
                         Stream.of("bridge", "host", "null", "overlay").map(name -> new Node.Plugin("Network", name)),
-                        Stream.of(new Node.Plugin("Volume", Drivers.OF_VOLUMES)))
+                        Stream.of(new Node.Plugin("Volume", Drivers.VOLUME_DRIVER)))
                 .flatMap(plugins -> plugins)
                 .toList();
     }

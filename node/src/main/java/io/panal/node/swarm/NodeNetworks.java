@@ -9,7 +9,7 @@ import java.io.IOException;
 public interface NodeNetworks {
     /// Has the node compare its kernel's state with the wanted one. Blocks; interrupt the thread to cancel it.
     ///
-    /// @param mending whether the node repairs the differences
+    /// @param repair whether the node repairs the differences
     /// @throws IOException with the reason, as a sentence, if the node cannot be asked
-    NetworkHealth examine(Node node, boolean mending) throws IOException, InterruptedException;
+    NetworkHealth examine(Node node, boolean repair) throws IOException, InterruptedException;
 }

@@ -27,10 +27,10 @@ public record NodeOptions(
 
     /// Returns the address to advertise.
     ///
-    /// @param asked the address of the request; empty if it has none
+    /// @param requested the address of the request; empty if it has none
     /// @param listen if this is a single address, it is advertised
-    String addressToAdvertise(String asked, NodeAddresses.HostPort listen) {
+    String addressToAdvertise(String requested, NodeAddresses.HostPort listen) {
         boolean isEverywhere = listen.host().equals("0.0.0.0") || listen.host().matches("[0:]+");
-        return asked.isEmpty() && isEverywhere ? advertiseAddress : asked;
+        return requested.isEmpty() && isEverywhere ? advertiseAddress : requested;
     }
 }

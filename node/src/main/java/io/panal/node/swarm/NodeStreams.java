@@ -36,7 +36,7 @@ public record NodeStreams(
             }
             case SwarmUsages.KIND -> SwarmUsages.respond(usage, request, stream);
             case SwarmProxies.KIND -> SwarmProxies.respond(proxy, request, stream);
-            case SwarmProxies.PROBE ->
+            case SwarmProxies.ADDRESS_PROBE_KIND ->
                 stream.send(Codec.BINARY.write(AddressProbe.probe(Codec.BINARY.read(request, MovingAddress.class))));
             default -> throw new IOException("this node does not know streams of kind " + kind);
         }

@@ -18,7 +18,7 @@ final class Outbox {
     private final Runnable endSession;
     private final Queue<byte[]> waiting = new ArrayDeque<>();
     private long bytes;
-    private boolean isGivenUp;
+    private boolean hasOverflowed;
 
     /// @param endSession must not block
     Outbox(Runnable endSession) {
@@ -28,24 +28,24 @@ final class Outbox {
     /// Begins a session with its first message, and drops those of the former one.
     synchronized void beginSession(Upward hello) {
         clear();
-        isGivenUp = false;
+        hasOverflowed = false;
         add(hello);
     }
 
-    void add(Upward word) {
-        if (enqueueOrOverflow(Codec.BINARY.write(word))) {
+    void add(Upward message) {
+        if (enqueueOrOverflow(Codec.BINARY.write(message))) {
             endSession.run();
         }
     }
 
     private synchronized boolean enqueueOrOverflow(byte[] message) {
-        if (isGivenUp) {
+        if (hasOverflowed) {
             return false;
         }
         bytes += message.length + OVERHEAD_BYTES;
         if (bytes > BYTES_MAX) {
             clear();
-            isGivenUp = true;
+            hasOverflowed = true;
             return true;
         }
         waiting.add(message);

@@ -81,7 +81,7 @@ public interface Swarm extends  Gate.State {
     /// Creates a swarm.
     ///
     /// @return this node's id in it
-    String init(Init order) throws IOException;
+    String init(Init request) throws IOException;
 
     /// Makes this node the only manager of a swarm with a saved state.
     ///
@@ -90,7 +90,7 @@ public interface Swarm extends  Gate.State {
     String restore(Addresses addresses, boolean force, View saved) throws IOException;
 
     /// Joins a swarm, or returns to its own one; refuses after 20 s and continues in the background.
-    void join(Join order) throws IOException;
+    void join(Join request) throws IOException;
 
     /// Leaves the swarm.
     ///

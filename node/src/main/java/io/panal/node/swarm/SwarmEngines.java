@@ -17,7 +17,7 @@ import java.util.Optional;
 public final class SwarmEngines implements NodeEngines {
     static final String KIND = "engine";
     private static final System.Logger LOG = System.getLogger(SwarmEngines.class.getName());
-    private static final int PIECE_BYTES = 32 << 10;
+    private static final int BUFFER_BYTES = 32 << 10;
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
 
     private final SwarmNode swarm;
@@ -42,7 +42,7 @@ public final class SwarmEngines implements NodeEngines {
             var probes = new Keepalives(stream);
             Thread requests =
                     Thread.ofVirtual().name("remote-requests").start(() -> sendRequests(stream, engine, probes));
-            ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+            ByteBuffer piece = ByteBuffer.allocate(BUFFER_BYTES);
             while (engine.read(piece) >= 0) {
                 byte[] bytes = new byte[piece.flip().remaining()];
                 piece.get(bytes).clear();
@@ -105,8 +105,8 @@ public final class SwarmEngines implements NodeEngines {
                 int _ = engine.write(bytes);
             }
             return true;
-        } catch (IOException answered) {
-            LOG.log(Level.DEBUG, () -> "the rest of a request is not read reason=" + answered.getMessage());
+        } catch (IOException closed) {
+            LOG.log(Level.DEBUG, () -> "the rest of a request is not read reason=" + closed.getMessage());
             return false;
         }
     }

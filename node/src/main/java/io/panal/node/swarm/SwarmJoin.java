@@ -29,7 +29,7 @@ import java.util.Optional;
 /// `docker swarm join`: gets a certificate with a token. A manager then gets its vote as a promoted node does.
 record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
     private static final System.Logger LOG = System.getLogger(SwarmJoin.class.getName());
-    private static final String LATE =
+    private static final String TIMEOUT_MESSAGE =
             "Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the \"docker info\" command to see the current swarm status of your node.";
     private static final String WRONG_TOKEN =
             "rpc error: code = InvalidArgument desc = A valid join token is necessary to join this cluster";
@@ -41,7 +41,7 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
                 && membership.await(
                         status -> status.isSettled() || membership.activeMembership().isEmpty(), TIMEOUT);
         if (!isIn || membership.activeMembership().isEmpty()) {
-            throw new HttpRefusal(503, membership.state() instanceof State.Unusable(String reason) ? reason : LATE);
+            throw new HttpRefusal(503, membership.state() instanceof State.Unusable(String reason) ? reason : TIMEOUT_MESSAGE);
         }
     }
 
@@ -55,29 +55,29 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
         if (!order.token().isEmpty() && JoinToken.parse(order.token()).isEmpty()) {
             throw new HttpRefusal(500, "invalid join token");
         }
-        Details asked = Details.fromRequest(
+        Details details = Details.fromRequest(
                 order.addresses(), remotes(), membership.host().options().get());
         var ports = new SwarmPorts(membership.host());
-        ports.requireFree(asked, Optional.empty());
+        ports.requireFree(details, Optional.empty());
         var arrival = new Node.JoinInfo(
                 NodeDescription.of(membership.host()).withoutSubnets(),
                 Node.Availability.of(order.availability()),
-                asked.dataPathAddress(),
+                details.dataPathAddress(),
                 ports.usedUdpPorts());
         KeyPair key = SigningRequest.newKey();
         membership.files().archiveLog();
         membership.saveIntent(new StoredIntent(Intent.JOIN));
-        membership.transitionTo(new State.Joining(asked));
-        return () -> enrol(asked, key, new String(Codec.JSON.write(arrival), StandardCharsets.UTF_8));
+        membership.transitionTo(new State.Joining(details));
+        return () -> enrol(details, key, new String(Codec.JSON.write(arrival), StandardCharsets.UTF_8));
     }
 
     /// Asks each manager once. If none answers, the intent stays.
-    private void enrol(Details asked, KeyPair key, String arrival) throws IOException, InterruptedException {
+    private void enrol(Details details, KeyPair key, String arrival) throws IOException, InterruptedException {
         for (String remote : remotes()) {
-            Optional<Credentials> given =
+            Optional<Credentials> credentials =
                     credentialsFrom(remote, CertificateRequests.join(remote, key, token(), arrival, ENROL_TIMEOUT));
-            if (given.isPresent()) {
-                saveAndEnterSwarm(asked, given.get());
+            if (credentials.isPresent()) {
+                saveAndEnterSwarm(details, credentials.get());
                 return;
             }
         }
@@ -115,16 +115,16 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
                     "%s gave this node no usable certificate: %s. Check the address, and the clocks of both hosts"
                             .formatted(remote, reason));
         }
-        Credentials given = credentialsFrom(remote, response).orElseThrow();
-        if (!given.name().nodeId().equals(node.details().nodeId())) {
+        Credentials credentials = credentialsFrom(remote, response).orElseThrow();
+        if (!credentials.name().nodeId().equals(node.details().nodeId())) {
             throw new HttpRefusal(501, "the leader cannot take a node back as itself: upgrade it first");
         }
-        saveAndEnterSwarm(next, given);
+        saveAndEnterSwarm(next, credentials);
     }
 
-    private void saveAndEnterSwarm(Details details, Credentials given) throws IOException {
-        NodeName name = given.name();
-        membership.files().save(details.withIds(name.clusterId(), name.nodeId()), given);
+    private void saveAndEnterSwarm(Details details, Credentials credentials) throws IOException {
+        NodeName name = credentials.name();
+        membership.files().save(details.withIds(name.clusterId(), name.nodeId()), credentials);
         membership.saveIntent(new StoredIntent(Intent.NONE));
         membership.load();
         LOG.log(

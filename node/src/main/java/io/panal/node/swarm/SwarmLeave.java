@@ -17,7 +17,7 @@ import java.util.Optional;
 /// `docker swarm leave`.
 record SwarmLeave(SwarmMembership membership, boolean isForced) {
     private static final System.Logger LOG = System.getLogger(SwarmLeave.class.getName());
-    private static final String LOCKED =
+    private static final String LOCKED_MESSAGE =
             "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this message.";
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration FAREWELL_TIMEOUT = Duration.ofSeconds(5);
@@ -59,7 +59,7 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
         Optional<String> objection = switch (membership.state()) {
             case State.Outside _ -> throw new HttpRefusal(503, "This node is not part of a swarm");
             case State.Joining _ -> Optional.empty();
-            case State.Locked _ -> Optional.of(LOCKED);
+            case State.Locked _ -> Optional.of(LOCKED_MESSAGE);
             case State.Unusable(String reason) -> Optional.of(reason);
             case State.Inside _
             when membership.status().next() == Wait.IDENTITY ->

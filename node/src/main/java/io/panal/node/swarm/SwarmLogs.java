@@ -34,16 +34,16 @@ import java.util.Optional;
 public final class SwarmLogs implements TaskLogs {
     static final String KIND = "log";
     private static final System.Logger LOG = System.getLogger(SwarmLogs.class.getName());
-    private static final int HEAD_BYTES = 1 + Long.BYTES + Integer.BYTES;
+    private static final int LINE_HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
     /// Longer lines are stored in parts of 16 KiB. Each task's reader holds a line while the client is slow.
     private static final int LINE_BYTES_MAX = 64 << 10;
-    private static final byte PACK = 2;
-    private static final byte ATTRIBUTES = 3;
-    private static final byte TASK = 4;
+    private static final byte LINES_MESSAGE = 2;
+    private static final byte ATTRIBUTES_MESSAGE = 3;
+    private static final byte TASK_MESSAGE = 4;
     private static final int PACK_BYTES = 1 + Integer.BYTES + LINE_BYTES_MAX;
-    private static final String NO_LINE = "the node sent something that is no line of a log";
+    private static final String MALFORMED_LINE = "the node sent something that is no line of a log";
     /// The last second of the year 9999.
-    private static final long LAST_SECOND = 253_402_300_799L;
+    private static final long EPOCH_SECOND_MAX = 253_402_300_799L;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final SwarmNode swarm;
@@ -110,25 +110,25 @@ public final class SwarmLogs implements TaskLogs {
     }
 
     static void decodeMessage(ByteBuffer message, LogReceiver receiver) throws IOException {
-        if (message.hasRemaining() && message.get(0) == ATTRIBUTES && message.remaining() <= LINE_BYTES_MAX) {
+        if (message.hasRemaining() && message.get(0) == ATTRIBUTES_MESSAGE && message.remaining() <= LINE_BYTES_MAX) {
             receiver.onAttributes(
                     StandardCharsets.UTF_8.decode(message.position(1)).toString());
             return;
         }
-        if (message.hasRemaining() && message.get(0) == TASK && message.remaining() <= LINE_BYTES_MAX) {
+        if (message.hasRemaining() && message.get(0) == TASK_MESSAGE && message.remaining() <= LINE_BYTES_MAX) {
             byte[] task = new byte[message.limit() - 1];
             message.get(1, task);
             receiver.onTask(NodeResponses.read(task, KeptTask.class));
             return;
         }
-        if (!message.hasRemaining() || message.get(0) != PACK || message.remaining() > PACK_BYTES) {
-            throw new IOException(NO_LINE);
+        if (!message.hasRemaining() || message.get(0) != LINES_MESSAGE || message.remaining() > PACK_BYTES) {
+            throw new IOException(MALFORMED_LINE);
         }
         for (int at = 1; at < message.limit(); ) {
             int length = message.limit() - at < Integer.BYTES ? -1 : message.getInt(at);
             at += Integer.BYTES;
             if (length < 0 || length > message.limit() - at) {
-                throw new IOException(NO_LINE);
+                throw new IOException(MALFORMED_LINE);
             }
             decodeLine(message.slice(at, length), receiver);
             at += length;
@@ -136,10 +136,10 @@ public final class SwarmLogs implements TaskLogs {
     }
 
     private static void decodeLine(ByteBuffer line, LogReceiver receiver) throws IOException {
-        if (line.remaining() < HEAD_BYTES
+        if (line.remaining() < LINE_HEADER_BYTES
                 || line.remaining() > LINE_BYTES_MAX
-                || Long.compareUnsigned(line.getLong(1), LAST_SECOND) > 0) {
-            throw new IOException(NO_LINE);
+                || Long.compareUnsigned(line.getLong(1), EPOCH_SECOND_MAX) > 0) {
+            throw new IOException(MALFORMED_LINE);
         }
         LogStream stream = line.get() == 0 ? LogStream.STDOUT : LogStream.STDERR;
         Instant time = Instant.ofEpochSecond(line.getLong(), line.getInt());
@@ -190,7 +190,7 @@ public final class SwarmLogs implements TaskLogs {
 
         @Override
         public void onLine(LogStream from, Instant time, ByteBuffer text) throws IOException {
-            byte[] counted = new byte[Integer.BYTES + HEAD_BYTES + text.remaining()];
+            byte[] counted = new byte[Integer.BYTES + LINE_HEADER_BYTES + text.remaining()];
             ByteBuffer.wrap(counted)
                     .putInt(counted.length - Integer.BYTES)
                     .put((byte) (from == LogStream.STDOUT ? 0 : 1))
@@ -201,7 +201,7 @@ public final class SwarmLogs implements TaskLogs {
                 flushLines();
             }
             if (pack.size() == 0) {
-                pack.write(PACK);
+                pack.write(LINES_MESSAGE);
             }
             pack.writeBytes(counted);
         }
@@ -209,7 +209,7 @@ public final class SwarmLogs implements TaskLogs {
         @Override
         public void onTask(KeptTask task) throws IOException {
             flushLines();
-            pack.write(TASK);
+            pack.write(TASK_MESSAGE);
             pack.writeBytes(Codec.BINARY.write(task));
             flushLines();
         }
@@ -218,7 +218,7 @@ public final class SwarmLogs implements TaskLogs {
         @Override
         public void onAttributes(String details) throws IOException {
             if (!details.isEmpty() && details.length() < LINE_BYTES_MAX) {
-                send(((char) ATTRIBUTES + details).getBytes(StandardCharsets.UTF_8));
+                send(((char) ATTRIBUTES_MESSAGE + details).getBytes(StandardCharsets.UTF_8));
             }
         }
 

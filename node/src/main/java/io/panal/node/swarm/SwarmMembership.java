@@ -86,7 +86,7 @@ final class SwarmMembership implements AutoCloseable {
             Thread.ofPlatform().name("membership").daemon().factory());
     private final Stopwatch uptime = Stopwatch.start();
     private final StepBackoff pauses = new StepBackoff();
-    private final ChangeSignal looked = new ChangeSignal();
+    private final ChangeSignal statusObserved = new ChangeSignal();
     private volatile State state = new State.Outside();
     private volatile Status status = new Status(Optional.empty(), Wait.NOTHING, "");
     private StoredIntent intent = new StoredIntent(Intent.NONE);
@@ -148,18 +148,18 @@ final class SwarmMembership implements AutoCloseable {
     /// Begins a request between two steps, and waits until its intent is fulfilled.
     ///
     /// @return false if it goes on in the background
-    boolean request(RequestStarter beginning, Duration timeout) throws IOException, InterruptedException {
+    boolean request(RequestStarter starter, Duration timeout) throws IOException, InterruptedException {
         var outcome = new LinkedBlockingQueue<Optional<IOException>>();
         runOnActor(() -> {
-            BlockingAction entering = beginning.begin();
+            BlockingAction entering = starter.begin();
             completeRequest(Optional.of(new HttpRefusal(500, "another command has cancelled this one: see docker info")));
             request = Optional.of(new PendingRequest(entering, outcome));
         });
-        var given = Optional.ofNullable(outcome.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
-        if (given.isPresent() && given.get().isPresent()) {
-            throw given.get().get();
+        var result = Optional.ofNullable(outcome.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
+        if (result.isPresent() && result.get().isPresent()) {
+            throw result.get().get();
         }
-        return given.isPresent();
+        return result.isPresent();
     }
 
     private void completeRequest(Optional<IOException> failure) {
@@ -170,9 +170,9 @@ final class SwarmMembership implements AutoCloseable {
     /// @return whether the actor has observed the condition in time
     boolean await(Predicate<Status> condition, Duration timeout) throws InterruptedException {
         Deadline end = Deadline.after(timeout);
-        long seen = looked.count();
-        while (!condition.test(status) && !end.isOver() && looked.await(seen, end.remaining())) {
-            seen = looked.count();
+        long seen = statusObserved.count();
+        while (!condition.test(status) && !end.isOver() && statusObserved.await(seen, end.remaining())) {
+            seen = statusObserved.count();
         }
         return condition.test(status);
     }
@@ -196,7 +196,7 @@ final class SwarmMembership implements AutoCloseable {
             if (intent.kind() == Intent.NONE) {
                 completeRequest(Optional.empty());
             }
-            looked.signal();
+            statusObserved.signal();
             if (status.next() instanceof Step step) {
                 attempt(step);
                 scheduleReconcile(Duration.ZERO);

@@ -35,12 +35,12 @@ public final class SwarmNetworks implements NodeNetworks {
     }
 
     @Override
-    public NetworkHealth examine(Node node, boolean mending) throws IOException, InterruptedException {
+    public NetworkHealth examine(Node node, boolean repair) throws IOException, InterruptedException {
         if (node.status().state() == Node.State.DOWN) {
             String reason = node.status().message();
             throw new IOException("it is down" + (reason.isEmpty() ? "" : ": " + reason));
         }
-        try (ByteStream stream = swarm.openStream(node.id(), KIND, Codec.BINARY.write(new CheckRequest(mending)))) {
+        try (ByteStream stream = swarm.openStream(node.id(), KIND, Codec.BINARY.write(new CheckRequest(repair)))) {
             Response response = NodeResponses.receive(stream, Response.class);
             if (!response.error().isEmpty()) {
                 throw new IOException(response.error());
@@ -57,9 +57,9 @@ public final class SwarmNetworks implements NodeNetworks {
         stream.end();
     }
 
-    private static Response runCheck(Dataplane dataplane, boolean mending) {
+    private static Response runCheck(Dataplane dataplane, boolean repair) {
         try {
-            return new Response(new NetworkHealth(dataplane.examine(mending), dataplane.problems()), "");
+            return new Response(new NetworkHealth(dataplane.examine(repair), dataplane.problems()), "");
         } catch (IOException failed) {
             return new Response(new NetworkHealth(List.of(), List.of()), "not compared: " + failed.getMessage());
         }

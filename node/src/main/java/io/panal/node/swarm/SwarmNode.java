@@ -271,10 +271,10 @@ public final class SwarmNode implements Swarm, AutoCloseable {
                     .map(reason -> new HttpRefusal(503, reason))
                     .orElseGet(() -> new HttpRefusal(409, "swarm is not locked"));
         }
-        EncryptionKey given =
+        EncryptionKey unlockKey =
                 EncryptionKey.ofUnlockKey(key).orElseThrow(() -> new HttpRefusal(400, "invalid key string"));
         runWhenRestored(() -> membership.runOnActor(() -> {
-            if (!membership.files().certificates().unlock(given)) {
+            if (!membership.files().certificates().unlock(unlockKey)) {
                 throw new HttpRefusal(401, "swarm could not be unlocked: invalid key provided");
             }
             if (membership.state() instanceof State.Locked) {

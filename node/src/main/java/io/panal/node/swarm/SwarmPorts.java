@@ -19,7 +19,7 @@ import java.util.Optional;
 /// Finds out, before a node enters a swarm, whether other programs have the ports that it will need.
 final class SwarmPorts {
     /// A request to join must be small.
-    private static final int REPORTED_MAX = 50;
+    private static final int REPORTED_PORTS_MAX = 50;
 
     private final SwarmNode.Host host;
 
@@ -86,7 +86,7 @@ final class SwarmPorts {
         }
         return PortOwners.HERE.all("udp").entrySet().stream()
                 .sorted(Comparator.comparing(port -> port.getValue() instanceof PortOwners.Owner.Program))
-                .limit(REPORTED_MAX)
+                .limit(REPORTED_PORTS_MAX)
                 .map(port -> new Node.UsedPort(port.getKey(), port.getValue().description()))
                 .toList();
     }

@@ -16,7 +16,7 @@ import java.util.Optional;
 /// @param local this node's proxy
 public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodeProxies {
     static final String KIND = "proxy";
-    static final String PROBE = "address";
+    static final String ADDRESS_PROBE_KIND = "address";
 
     private record ReportRequest(int requests) {}
 
@@ -37,7 +37,7 @@ public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodePro
 
     @Override
     public AddressProbe probe(Id<Node> node, MovingAddress address) throws IOException, InterruptedException {
-        try (ByteStream stream = swarm.openStream(node, PROBE, Codec.BINARY.write(address))) {
+        try (ByteStream stream = swarm.openStream(node, ADDRESS_PROBE_KIND, Codec.BINARY.write(address))) {
             return NodeResponses.receive(stream, AddressProbe.class);
         }
     }

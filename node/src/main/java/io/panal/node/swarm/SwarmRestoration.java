@@ -72,10 +72,10 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
 
     /// This node's membership in the saved swarm; empty if it is in none.
     private Optional<Details> existingMembership(Cluster cluster, boolean isForced) throws HttpRefusal {
-        Optional<Details> seat = membership.files().tryLoadDetails();
-        if (seat.isEmpty()) {
+        Optional<Details> stored = membership.files().tryLoadDetails();
+        if (stored.isEmpty()) {
             membership.refuseIfJoined();
-        } else if (!seat.get().clusterId().equals(cluster.id().value())) {
+        } else if (!stored.get().clusterId().equals(cluster.id().value())) {
             throw new HttpRefusal(
                     409, "this node is in another swarm than the backup's: run `docker swarm leave --force` first");
         } else if (!isForced) {
@@ -83,7 +83,7 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
                     409,
                     "this node is in the backup's swarm, and a restore undoes all changes since the backup. If a manager is left, run `docker swarm init --force-new-cluster` on it instead; otherwise repeat this command with --force");
         }
-        return seat;
+        return stored;
     }
 
     /// The saved state with this node; no other is ready before it has connected. The moves and restores that were

@@ -45,7 +45,7 @@ import java.util.function.UnaryOperator;
 /// The worker role of this node: its agent, the work on the host, and the link to the leader.
 public final class WorkerRole implements NodeServices, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(WorkerRole.class.getName());
-    private static final Duration FIRST_PERIOD = Duration.ofSeconds(5);
+    private static final Duration INITIAL_HEARTBEAT_PERIOD = Duration.ofSeconds(5);
 
     private final LeaderContact contact;
     private final HealthLink health;
@@ -56,25 +56,25 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     private final ActorLoop<AgentEvent, AgentEffect> loop;
     private final TaskExecutor work;
     private final NodeLink link;
-    private final CountDownLatch released = new CountDownLatch(1);
+    private final CountDownLatch departureConfirmed = new CountDownLatch(1);
     private final Outbox outgoing = new Outbox(() -> reconnect("the leader does not read this node's messages"));
     /// Sends heartbeats and requests for leases too, so it must not wait for a carrier behind the work for tasks.
     private final Thread sender = LastingThreads.platform("agent-sender").unstarted(this::sendMessages);
     private final ScheduledExecutorService heartbeats = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("heartbeats").daemon().factory());
     /// Orders last received on the open session; messages come one after the other.
-    private LastOrders last = new LastOrders();
+    private LastOrders lastOrders = new LastOrders();
 
     private String manager = "";
 
     /// What this node has to say about itself, and what it has said in the open session.
     private Upward.Hello hello;
 
-    private Upward.Hello said;
+    private Upward.Hello sentHello;
     /// Why this node goes. Each new session repeats it, because it may have been said between two.
-    private volatile Optional<Upward> lastWord = Optional.empty();
+    private volatile Optional<Upward> departureNotice = Optional.empty();
 
-    private volatile Duration period = FIRST_PERIOD;
+    private volatile Duration heartbeatPeriod = INITIAL_HEARTBEAT_PERIOD;
     private volatile ScheduledFuture<?> nextHeartbeat = heartbeats.schedule(() -> {}, 0, TimeUnit.NANOSECONDS);
 
     /// Answers a stream that a manager opens to this node.
@@ -93,7 +93,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
 
     WorkerRole(SwarmNode.Host host, Upward.Hello hello, Connection connection, StreamHandler streams) {
         this.hello = hello;
-        this.said = hello;
+        this.sentHello = hello;
         this.health = host.health();
         this.contact = connection.contact();
         this.attachments = host.attachments();
@@ -119,8 +119,8 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
             }
 
             @Override
-            public void send(Upward word) {
-                outgoing.add(word);
+            public void send(Upward message) {
+                outgoing.add(message);
             }
         });
         images.onSwarmEntered(identity, word -> outgoing.add(new Upward.OfImages(word)));
@@ -154,26 +154,26 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     }
 
     /// Tells the leader what has changed. Only a report can change within a session.
-    synchronized void updateHello(Upward.Hello given) {
+    synchronized void updateHello(Upward.Hello base) {
         var next = new Upward.Hello(
-                given.description(),
-                given.address(),
-                given.report()
+                base.description(),
+                base.address(),
+                base.report()
                         .orElseThrow()
                         .withConditions(health.conditions())
                         .withAddresses(health.addresses())
                         .withHostChecks(work.requirements().results()));
         hello = next;
-        LeaderContact.ContactState heard = contact.snapshot();
-        if (next.equals(said) || heard.session() != NodeFacts.Session.OPEN || lastWord.isPresent()) {
+        LeaderContact.ContactState contactState = contact.snapshot();
+        if (next.equals(sentHello) || contactState.session() != NodeFacts.Session.OPEN || departureNotice.isPresent()) {
             return;
         }
-        if (!next.description().equals(said.description()) || !next.address().equals(said.address())) {
+        if (!next.description().equals(sentHello.description()) || !next.address().equals(sentHello.address())) {
             reconnect("this node has changed");
         } else {
             outgoing.add(new Upward.OfMembership(next.report().orElseThrow()));
         }
-        said = next;
+        sentHello = next;
     }
 
     synchronized void report() {
@@ -187,10 +187,10 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     @Override
     public synchronized void onConnected(String manager) {
         this.manager = manager;
-        said = hello;
+        sentHello = hello;
         LOG.log(INFO, () -> "manager found address=" + manager);
         outgoing.beginSession(hello);
-        lastWord.ifPresent(outgoing::add);
+        departureNotice.ifPresent(outgoing::add);
     }
 
     @Override
@@ -211,27 +211,27 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     public void onMessage(byte[] message) {
         switch (Codec.BINARY.read(message, Downward.class)) {
             case Downward.Welcome(String session) -> {
-                last = new LastOrders();
+                lastOrders = new LastOrders();
                 loop.post(new AgentEvent.SessionOpened(session));
                 scheduleHeartbeats();
                 attachments.onSessionOpened();
                 images.onSessionOpened();
                 work.volumes().onSessionOpened();
             }
-            case Downward.Orders whole -> applyOrders(whole.session(), last.decode(whole), message.length);
-            case Downward.Changes news -> applyOrders(news.session(), last.decode(news), message.length);
+            case Downward.Orders whole -> applyOrders(whole.session(), lastOrders.decode(whole), message.length);
+            case Downward.Changes changes -> applyOrders(changes.session(), lastOrders.decode(changes), message.length);
             case Downward.Hosted hosted -> attachments.onResponse(hosted);
-            case Downward.OfImages(LeaderImageMessage word) -> images.onLeaderMessage(word);
-            case Downward.Surroundings around -> health.onSurroundingsChanged(around);
+            case Downward.OfImages(LeaderImageMessage imageMessage) -> images.onLeaderMessage(imageMessage);
+            case Downward.Surroundings surroundings -> health.onSurroundingsChanged(surroundings);
             case Downward.OfLeases(var grant) -> work.fences().onLeaseGranted(grant);
             case Downward.Taken taken -> contact.onIdentityTaken(taken);
-            case Downward.Released _ -> released.countDown();
+            case Downward.Released _ -> departureConfirmed.countDown();
         }
     }
 
     private void applyOrders(String session, Assignments assignments, int bytes) {
-        if (!assignments.heartbeat().equals(period)) {
-            period = assignments.heartbeat();
+        if (!assignments.heartbeat().equals(heartbeatPeriod)) {
+            heartbeatPeriod = assignments.heartbeat();
             scheduleHeartbeats();
         }
 
@@ -242,7 +242,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         work.requirements().onOrders(assignments.checklist().orElse(HostChecklist.NONE));
         work.keptLogs().updateRetention(assignments.logs());
         try {
-            if (loop.offer(new AgentEvent.Ordered(session, assignments), bytes, ManagerRuntime.ROOM_TIMEOUT)) {
+            if (loop.offer(new AgentEvent.Ordered(session, assignments), bytes, ManagerRuntime.MAILBOX_TIMEOUT)) {
                 contact.onOrdersReceived(manager, assignments);
             } else {
                 reconnect("this node does not keep up with its orders");
@@ -271,8 +271,8 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
                     outgoing.add(new Upward.Heartbeat(Optional.of(Instant.now())));
                     report();
                 }),
-                period.toMillis(),
-                period.toMillis(),
+                heartbeatPeriod.toMillis(),
+                heartbeatPeriod.toMillis(),
                 TimeUnit.MILLISECONDS);
     }
 
@@ -304,10 +304,10 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     /// Says why this node goes.
     ///
     /// @return whether the leader has confirmed it in time
-    boolean announceDeparture(Upward word, Duration timeout) throws InterruptedException {
-        lastWord = Optional.of(word);
-        outgoing.add(word);
-        return released.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    boolean announceDeparture(Upward notice, Duration timeout) throws InterruptedException {
+        departureNotice = Optional.of(notice);
+        outgoing.add(notice);
+        return departureConfirmed.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /// Containers on the host continue to run.

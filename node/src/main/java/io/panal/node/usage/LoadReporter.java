@@ -44,7 +44,7 @@ public final class LoadReporter implements AutoCloseable {
 
     private final Containers containers;
     private final RequestCounter requests;
-    private final Semaphore asked = new Semaphore(0);
+    private final Semaphore wakeUps = new Semaphore(0);
     private final Stopwatch uptime = Stopwatch.start();
     private final CgroupMeter meter = new CgroupMeter();
     private volatile MeasurementPlan desired = new MeasurementPlan(Set.of(), Map.of(), Duration.ZERO);
@@ -69,8 +69,8 @@ public final class LoadReporter implements AutoCloseable {
     }
 
     public void start(Consumer<LoadReport> leader) {
-        requests.onWaiting(asked::release);
-        requests.traffic().onReportReady(asked::release);
+        requests.onWaiting(wakeUps::release);
+        requests.traffic().onReportReady(wakeUps::release);
         thread = Optional.of(LastingThreads.virtual("load").start(() -> run(leader)));
     }
 
@@ -89,11 +89,11 @@ public final class LoadReporter implements AutoCloseable {
                     .filter(policy -> policy.measure() == ScalePolicy.Measure.CPU)
                     .ifPresent(policy -> targets.put(task.service().id(), policy.target()));
         }
-        boolean hasRested = desired.isEmpty();
+        boolean wasIdle = desired.isEmpty();
         desired = new MeasurementPlan(
                 counted, targets, LoadReport.period(orders.network().nodes().size()));
-        if (hasRested && !desired.isEmpty()) {
-            asked.release();
+        if (wasIdle && !desired.isEmpty()) {
+            wakeUps.release();
         }
     }
 
@@ -102,11 +102,11 @@ public final class LoadReporter implements AutoCloseable {
         try {
             while (true) {
                 if (desired.isEmpty() && last.isIdle()) {
-                    asked.acquire();
+                    wakeUps.acquire();
                 } else {
-                    boolean _ = asked.tryAcquire(desired.period().toNanos(), TimeUnit.NANOSECONDS);
+                    boolean _ = wakeUps.tryAcquire(desired.period().toNanos(), TimeUnit.NANOSECONDS);
                 }
-                asked.drainPermits();
+                wakeUps.drainPermits();
                 try {
                     last = new LoadReport(
                             requests.count(desired.counted()),
@@ -136,23 +136,23 @@ public final class LoadReporter implements AutoCloseable {
     }
 
     private Map<String, Integer> connectionsByService(Set<Id<Service>> counted) {
-        Map<String, Integer> sums = new HashMap<>();
+        Map<String, Integer> totals = new HashMap<>();
         for (Container container : containers.list()) {
             Optional<Id<Service>> service = container.plan().origin().task().map(Owner.OfTask::service);
             if (service.filter(counted::contains).isPresent()
                     && container.state() instanceof ContainerState.Running running) {
                 int count = TcpCounters.countEstablished(running.pid()).orElse(Integer.MAX_VALUE);
-                sums.merge(
+                totals.merge(
                         service.get().value(),
                         count,
                         (one, other) -> Math.clamp((long) one + other, 0, Integer.MAX_VALUE));
             }
         }
-        return sums;
+        return totals;
     }
 
     private Map<String, Integer> millicoresByService(Map<Id<Service>, Double> targets) {
-        Map<String, Integer> sums = new HashMap<>();
+        Map<String, Integer> totals = new HashMap<>();
         Map<String, Reading> next = new HashMap<>();
         for (Container container : targets.isEmpty() ? List.<Container>of() : containers.list()) {
             Optional<Id<Service>> service = container.plan().origin().task().map(Owner.OfTask::service);
@@ -169,12 +169,12 @@ public final class LoadReporter implements AutoCloseable {
                 read(container).ifPresent(reading -> {
                     next.put(container.id(), reading);
                     double cores = isWarming ? Math.min(reading.cores(), target.get()) : reading.cores();
-                    sums.merge(service.orElseThrow().value(), (int) (1000 * cores), Integer::sum);
+                    totals.merge(service.orElseThrow().value(), (int) (1000 * cores), Integer::sum);
                 });
             }
         }
         readings = next;
-        return sums;
+        return totals;
     }
 
     /// Empty if it has just ended. A moment is too short for a measurement, so the former one holds then.

@@ -35,21 +35,21 @@ import tools.jackson.databind.node.ObjectNode;
 public final class SwarmUsage {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration TIMEOUT_PER_NODE = Duration.ofMillis(5);
-    private static final Duration RETENTION = Duration.ofSeconds(5);
-    private static final Duration RETENTION_PER_NODE = Duration.ofMillis(250);
-    private static final int MOST_KEPT = 32;
+    private static final Duration CACHE_TTL = Duration.ofSeconds(5);
+    private static final Duration CACHE_TTL_PER_NODE = Duration.ofMillis(250);
+    private static final int CACHE_ENTRIES_MAX = 32;
 
     /// In a larger swarm, only nodes with a listed task are asked about a service.
-    private static final int FEW_NODES = 50;
+    private static final int QUERY_ALL_NODES_MAX = 50;
 
     private final NodeUsages usages;
-    private final SequencedMap<Subject, CachedResponse> kept = new LinkedHashMap<>();
+    private final SequencedMap<Subject, CachedResponse> cache = new LinkedHashMap<>();
 
     /// @param node empty for all nodes
     public record Subject(Optional<Id<Node>> node, Selector question) {}
 
     private static final class CachedResponse {
-        final ReentrantLock turn = new ReentrantLock();
+        final ReentrantLock refreshLock = new ReentrantLock();
         byte[] json = new byte[0];
         long untilNanos = System.nanoTime();
     }
@@ -61,7 +61,7 @@ public final class SwarmUsage {
     /// @return JSON, as docs/reference/dashboard.md describes it
     public byte[] usageJson(View state, Subject subject) throws InterruptedException {
         CachedResponse response = cacheEntry(subject);
-        try (var _ = HeldLock.lockInterruptibly(response.turn)) {
+        try (var _ = HeldLock.lockInterruptibly(response.refreshLock)) {
             if (System.nanoTime() - response.untilNanos >= 0) {
                 List<Service> services = services(state, subject.question());
                 List<Node> nodes = nodesToQuery(state, subject, services);
@@ -72,8 +72,8 @@ public final class SwarmUsage {
                 }
                 response.json = Codec.JSON.write(json);
                 response.untilNanos = System.nanoTime()
-                        + RETENTION
-                                .plus(RETENTION_PER_NODE.multipliedBy(nodes.size()))
+                        + CACHE_TTL
+                                .plus(CACHE_TTL_PER_NODE.multipliedBy(nodes.size()))
                                 .toNanos();
             }
             return response.json;
@@ -81,10 +81,10 @@ public final class SwarmUsage {
     }
 
     private synchronized CachedResponse cacheEntry(Subject subject) {
-        CachedResponse response = kept.computeIfAbsent(subject, _ -> new CachedResponse());
-        kept.putLast(subject, response);
-        if (kept.size() > MOST_KEPT) {
-            kept.pollFirstEntry();
+        CachedResponse response = cache.computeIfAbsent(subject, _ -> new CachedResponse());
+        cache.putLast(subject, response);
+        if (cache.size() > CACHE_ENTRIES_MAX) {
+            cache.pollFirstEntry();
         }
         return response;
     }
@@ -100,7 +100,7 @@ public final class SwarmUsage {
         if (subject.node().isPresent()) {
             return state.nodes().find(subject.node().get()).stream().toList();
         }
-        if (subject.question().equals(Selector.HOST) || state.nodes().size() <= FEW_NODES) {
+        if (subject.question().equals(Selector.HOST) || state.nodes().size() <= QUERY_ALL_NODES_MAX) {
             return List.copyOf(state.nodes().all());
         }
         return services.stream()
@@ -115,31 +115,31 @@ public final class SwarmUsage {
             throws InterruptedException {
         Set<String> known =
                 services.stream().map(service -> service.id().value()).collect(Collectors.toSet());
-        var sum = new UsageAggregator(nodes, known);
-        List<Callable<Object>> questions = new ArrayList<>();
-        nodes.forEach(node -> questions.add(Executors.callable(() -> queryNode(node, question, sum))));
+        var aggregator = new UsageAggregator(nodes, known);
+        List<Callable<Object>> queries = new ArrayList<>();
+        nodes.forEach(node -> queries.add(Executors.callable(() -> queryNode(node, question, aggregator))));
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("At", Codec.formatInstant(Instant.now())).put("StepSeconds", UsageReport.STEP.toSeconds());
-        ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
+        ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
         try {
             Duration timeout = TIMEOUT.plus(TIMEOUT_PER_NODE.multipliedBy(nodes.size()));
-            var _ = askers.invokeAll(questions, timeout.toMillis(), TimeUnit.MILLISECONDS);
-            sum.writeTo(json);
+            var _ = executor.invokeAll(queries, timeout.toMillis(), TimeUnit.MILLISECONDS);
+            aggregator.writeTo(json);
             return json;
         } finally {
-            askers.shutdownNow();
+            executor.shutdownNow();
         }
     }
 
-    private void queryNode(Node node, Selector question, UsageAggregator sum) {
+    private void queryNode(Node node, Selector question, UsageAggregator aggregator) {
         try {
             if (node.isDown()) {
-                sum.markMissing(node, "it is down");
+                aggregator.markMissing(node, "it is down");
             } else {
-                sum.add(node, usages.fetchReport(node.id(), question));
+                aggregator.add(node, usages.fetchReport(node.id(), question));
             }
         } catch (IOException failed) {
-            sum.markMissing(node, String.valueOf(failed.getMessage()));
+            aggregator.markMissing(node, String.valueOf(failed.getMessage()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -147,23 +147,23 @@ public final class SwarmUsage {
 
     /// The limits of all tasks that nodes should run; zero if one of them has none.
     private static long totalLimit(View state, List<Service> services, ToLongFunction<TaskSpec.Limit> amount) {
-        long sum = 0;
+        long total = 0;
         for (Service service : services) {
             long tasks = state.tasksOf(service.id()).stream()
                     .filter(Task::isLive)
                     .filter(Task::isAssigned)
                     .count();
-            long each = service.spec()
+            long taskLimit = service.spec()
                     .taskTemplate()
                     .resources()
                     .flatMap(TaskSpec.ResourceRequirements::limits)
                     .map(amount::applyAsLong)
                     .orElse(0L);
-            if (tasks > 0 && each == 0) {
+            if (tasks > 0 && taskLimit == 0) {
                 return 0;
             }
-            sum += tasks * each;
+            total += tasks * taskLimit;
         }
-        return sum;
+        return total;
     }
 }

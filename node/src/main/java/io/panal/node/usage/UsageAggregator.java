@@ -20,26 +20,26 @@ import tools.jackson.databind.node.ObjectNode;
 final class UsageAggregator {
     private final long[] cpu = new long[STEPS];
     private final long[] memory = new long[STEPS];
-    private final int[] measuring = new int[STEPS];
+    private final int[] reportingNodeCounts = new int[STEPS];
     private final Map<String, Amount> nodes = new HashMap<>();
     private final Map<String, Amount> services = new HashMap<>();
-    private final Map<Node, String> silent = new LinkedHashMap<>();
+    private final Map<Node, String> missingNodes = new LinkedHashMap<>();
     private final Map<String, long[]> pressure = new HashMap<>();
-    private final Set<String> known;
+    private final Set<String> knownServiceIds;
 
-    /// @param known ids of services; a node cannot add others
-    UsageAggregator(List<Node> asked, Set<String> known) {
-        this.known = known;
-        asked.forEach(node -> silent.put(node, "it did not respond in time"));
+    /// @param knownServiceIds ids of services; a node cannot add others
+    UsageAggregator(List<Node> queriedNodes, Set<String> knownServiceIds) {
+        this.knownServiceIds = knownServiceIds;
+        queriedNodes.forEach(node -> missingNodes.put(node, "it did not respond in time"));
     }
 
     synchronized void add(Node node, UsageReport report) {
-        silent.remove(node);
+        missingNodes.remove(node);
         for (int step = 0; step < STEPS; step++) {
             if (report.cpu().get(step) != GAP) {
                 cpu[step] += report.cpu().get(step);
                 memory[step] += report.memory().get(step);
-                measuring[step]++;
+                reportingNodeCounts[step]++;
             }
         }
         for (Resource resource : Resource.values()) {
@@ -55,14 +55,14 @@ final class UsageAggregator {
                     new Amount(report.cpu().getFirst(), report.memory().getFirst()));
         }
         report.services().forEach((id, amount) -> {
-            if (known.contains(id)) {
+            if (knownServiceIds.contains(id)) {
                 services.merge(id, amount, Amount::plus);
             }
         });
     }
 
     synchronized void markMissing(Node node, String reason) {
-        silent.put(node, Printable.line(reason, 200));
+        missingNodes.put(node, Printable.line(reason, 200));
     }
 
     /// Writes cores and bytes, the oldest first, with null where no node has measured.
@@ -72,11 +72,11 @@ final class UsageAggregator {
         ArrayNode counts = response.putArray("Measuring");
         ObjectNode waits = response.putObject("Pressure");
         for (int step = STEPS - 1; step >= 0; step--) {
-            counts.add(measuring[step]);
+            counts.add(reportingNodeCounts[step]);
             for (var worst : pressure.entrySet()) {
-                waits.withArrayProperty(worst.getKey()).add(measuring[step] == 0 ? null : worst.getValue()[step]);
+                waits.withArrayProperty(worst.getKey()).add(reportingNodeCounts[step] == 0 ? null : worst.getValue()[step]);
             }
-            if (measuring[step] == 0) {
+            if (reportingNodeCounts[step] == 0) {
                 cores.addNull();
                 bytes.addNull();
             } else {
@@ -87,7 +87,7 @@ final class UsageAggregator {
         write(nodes, response.putObject("Nodes"));
         write(services, response.putObject("Services"));
         ArrayNode others = response.putArray("Silent");
-        silent.forEach((node, reason) -> others.addObject()
+        missingNodes.forEach((node, reason) -> others.addObject()
                 .put("ID", node.id().value())
                 .put("Hostname", node.hostname())
                 .put("Error", reason));

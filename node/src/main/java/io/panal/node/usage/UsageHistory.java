@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
 /// The last hour of one node: a ring for the host, and one of 2 KB for each service that ran here.
 final class UsageHistory {
     /// Beyond this, the services that have not run for the longest time are forgotten.
-    static final int MOST_SERVICES = 2000;
+    static final int SERVICES_MAX = 2000;
 
     /// Which step each place of the rings holds.
     private final long[] steps = new long[STEPS];
@@ -61,7 +61,7 @@ final class UsageHistory {
             ring.put(step, amount);
             services.putLast(owner, ring);
         });
-        while (services.size() > MOST_SERVICES) {
+        while (services.size() > SERVICES_MAX) {
             services.pollFirstEntry();
         }
     }
@@ -83,12 +83,12 @@ final class UsageHistory {
                 }
             }
         });
-        List<Ring> asked = question.equals(Selector.HOST) ? List.of(host) : rings;
+        List<Ring> selectedRings = question.equals(Selector.HOST) ? List.of(host) : rings;
         List<Long> cpu = new ArrayList<>();
         List<Long> memory = new ArrayList<>();
         for (long step = first; step > first - STEPS; step--) {
             boolean isMeasured = steps[slotOf(step)] == step;
-            Amount amount = totalAt(asked, step);
+            Amount amount = totalAt(selectedRings, step);
             cpu.add(isMeasured ? amount.cpu() : GAP);
             memory.add(isMeasured ? amount.memory() : GAP);
         }

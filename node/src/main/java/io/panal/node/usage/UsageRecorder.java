@@ -25,7 +25,7 @@ public final class UsageRecorder implements AutoCloseable {
     private final CgroupMeter meter = new CgroupMeter();
     private final PressureMeter pressure = new PressureMeter();
     private final UsageHistory history = new UsageHistory();
-    private final long begin = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private final Thread thread;
 
     /// The kernel's counters at one time.
@@ -52,7 +52,7 @@ public final class UsageRecorder implements AutoCloseable {
     }
 
     private long elapsedNanos() {
-        return System.nanoTime() - begin;
+        return System.nanoTime() - startNanos;
     }
 
     private void run() {

@@ -18,7 +18,7 @@ public record UsageReport(
     public static final long GAP = -1;
 
     /// More than any node has, and little enough that sums do not overflow.
-    private static final long MOST = 1L << 48;
+    private static final long AMOUNT_MAX = 1L << 48;
 
     public UsageReport {
         cpu = List.copyOf(cpu);
@@ -37,13 +37,13 @@ public record UsageReport(
 
     public record Amount(long cpu, long memory) {
         public Amount {
-            if (cpu < 0 || memory < 0 || cpu > MOST || memory > MOST) {
+            if (cpu < 0 || memory < 0 || cpu > AMOUNT_MAX || memory > AMOUNT_MAX) {
                 throw new IllegalArgumentException("no node uses %d and %d".formatted(cpu, memory));
             }
         }
 
         Amount plus(Amount other) {
-            return new Amount(Math.min(MOST, cpu + other.cpu), Math.min(MOST, memory + other.memory));
+            return new Amount(Math.min(AMOUNT_MAX, cpu + other.cpu), Math.min(AMOUNT_MAX, memory + other.memory));
         }
     }
 

@@ -38,11 +38,11 @@ final class NetworkPlans {
         return state(orders, new TranslatedServiceCache());
     }
 
-    /// @param known cache that returns the same objects for unchanged services
-    static NetworkState state(NetworkOrders orders, TranslatedServiceCache known) {
-        known.begin();
+    /// @param cache cache that returns the same objects for unchanged services
+    static NetworkState state(NetworkOrders orders, TranslatedServiceCache cache) {
+        cache.begin();
         List<OverlayNetwork> overlays = orders.overlays().stream()
-                .map(overlay -> overlay(overlay, orders.nodeAddress(), known))
+                .map(overlay -> overlay(overlay, orders.nodeAddress(), cache))
                 .toList();
         return new NetworkState(orders.nodeAddress(), orders.dataPathPort(), overlays, orders.nodes(), ingressTargetPorts(orders));
     }

@@ -36,24 +36,24 @@ import java.util.stream.Collectors;
 /// Retries what fails until it succeeds or is no longer wanted; a task that needs it gets the reason.
 final class NetworkReconciler implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(NetworkReconciler.class.getName());
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
-    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+    private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(2);
+    private static final Duration BACKOFF_MAX = Duration.ofMinutes(1);
 
     private final Dataplane dataplane;
     private final LocalNetworks networks;
     private final HttpsProxy proxy;
     /// A single thread, so that a task is attached only after the networks that were ordered before it.
-    private final SerialExecutor thread = new SerialExecutor("network");
+    private final SerialExecutor executor = new SerialExecutor("network");
 
     /// @param done called when the kernel matches the orders
     private record PendingOrders(NetworkOrders orders, Runnable done) {}
 
-    private final AtomicReference<Optional<PendingOrders>> ordered = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<PendingOrders>> pending = new AtomicReference<>(Optional.empty());
     /// Used only on the thread.
-    private final TranslatedServiceCache known = new TranslatedServiceCache();
+    private final TranslatedServiceCache serviceCache = new TranslatedServiceCache();
 
     /// Written only on the thread.
-    private volatile NetworkOrders last = NetworkOrders.NONE;
+    private volatile NetworkOrders currentOrders = NetworkOrders.NONE;
 
     NetworkReconciler(Dataplane dataplane, LocalNetworks networks, HttpsProxy proxy) {
         this.proxy = proxy;
@@ -65,15 +65,15 @@ final class NetworkReconciler implements AutoCloseable {
     ///
     /// @param done called when the kernel and the proxy match these orders or later ones
     void submitOrders(NetworkOrders orders, Runnable done) {
-        if (ordered.getAndSet(Optional.of(new PendingOrders(orders, done))).isEmpty()) {
-            thread.execute(() -> ordered.getAndSet(Optional.empty()).ifPresent(newest -> apply(newest, FIRST_PAUSE)));
+        if (pending.getAndSet(Optional.of(new PendingOrders(orders, done))).isEmpty()) {
+            executor.execute(() -> pending.getAndSet(Optional.empty()).ifPresent(newest -> apply(newest, INITIAL_BACKOFF)));
         }
     }
 
     private void apply(PendingOrders desired, Duration pause) {
-        last = desired.orders();
+        currentOrders = desired.orders();
         if (!tryApply(desired)) {
-            thread.schedule(pause, () -> retry(desired, pause));
+            executor.schedule(pause, () -> retry(desired, pause));
         }
     }
 
@@ -81,7 +81,7 @@ final class NetworkReconciler implements AutoCloseable {
     private boolean tryApply(PendingOrders desired) {
         try {
             boolean isWhole =
-                    dataplane.apply(NetworkPlans.state(desired.orders(), known)).isEmpty();
+                    dataplane.apply(NetworkPlans.state(desired.orders(), serviceCache)).isEmpty();
             // The proxy follows the kernel, because it must reach a task before it sends it requests.
             proxy.submitOrders(desired.orders(), desired.done());
             return isWhole;
@@ -92,8 +92,8 @@ final class NetworkReconciler implements AutoCloseable {
     }
 
     private void retry(PendingOrders desired, Duration pause) {
-        if (last.equals(desired.orders())) {
-            apply(desired, pause.compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : pause);
+        if (currentOrders.equals(desired.orders())) {
+            apply(desired, pause.compareTo(BACKOFF_MAX) < 0 ? pause.multipliedBy(2) : pause);
         }
     }
 
@@ -114,7 +114,7 @@ final class NetworkReconciler implements AutoCloseable {
                 .collect(Collectors.toSet());
         NetworkNamespace namespace = new NetworkNamespace(dataplane.namespace(task.value()));
         TaskReadiness readiness = TaskReadiness.of(
-                task, service.get(), namespace, last, exposed, port -> proxy.isHoldingRequests(service.get(), port));
+                task, service.get(), namespace, currentOrders, exposed, port -> proxy.isHoldingRequests(service.get(), port));
         return readiness.isPending() ? Optional.of(readiness) : Optional.empty();
     }
 
@@ -122,16 +122,16 @@ final class NetworkReconciler implements AutoCloseable {
         return new OpenRequests(
                 owner.service(),
                 new NetworkNamespace(dataplane.namespace(owner.task().value())),
-                () -> last);
+                () -> currentOrders);
     }
 
     /// A network whose name this node does not know is called by its id.
     private List<Owner.OfTask.Network> taskNetworks(Assignment order) {
         Map<String, String> names = new TreeMap<>();
-        last.known()
+        currentOrders.known()
                 .forEach(network ->
                         names.put(network.id().value(), network.spec().name()));
-        last.overlays().forEach(overlay -> names.put(overlay.id().value(), overlay.name()));
+        currentOrders.overlays().forEach(overlay -> names.put(overlay.id().value(), overlay.name()));
         return order.attachments().stream()
                 .filter(attachment -> !attachment.addresses().isEmpty())
                 .map(attachment -> {
@@ -147,7 +147,7 @@ final class NetworkReconciler implements AutoCloseable {
     private List<TaskNetwork.Attachment> attachLocal(Assignment order, String hostname) throws IOException {
         List<TaskNetwork.Attachment> joined = new ArrayList<>();
         for (Task.Attachment desired : order.attachments()) {
-            Optional<Network> network = last.known().stream()
+            Optional<Network> network = currentOrders.known().stream()
                     .filter(known -> known.id().equals(desired.network()) && known.isNodeLocal())
                     .findFirst();
             if (network.isPresent()) {
@@ -171,8 +171,8 @@ final class NetworkReconciler implements AutoCloseable {
 
     /// @throws IOException with the reason for the user
     TaskAttachment attach(Assignment order, String hostname) throws IOException, InterruptedException {
-        return thread.call(() -> new TaskAttachment(
-                dataplane.attach(NetworkPlans.taskNetwork(order, hostname, last).attachedTo(attachLocal(order, hostname))),
+        return executor.call(() -> new TaskAttachment(
+                dataplane.attach(NetworkPlans.taskNetwork(order, hostname, currentOrders).attachedTo(attachLocal(order, hostname))),
                 taskNetworks(order)));
     }
 
@@ -184,6 +184,6 @@ final class NetworkReconciler implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.close();
+        executor.close();
     }
 }

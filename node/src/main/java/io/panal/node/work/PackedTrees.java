@@ -15,7 +15,7 @@ import java.util.List;
 
 /// Unpacks the files of a config or secret. They are a stranger's, so their directory is the root meanwhile.
 final class PackedTrees {
-    private static final String TOP = "files";
+    private static final String TOP_DIRECTORY = "files";
 
     private PackedTrees() {}
 
@@ -34,12 +34,12 @@ final class PackedTrees {
             for (ArchiveMember piece : pieces) {
                 FileArchive.unpack(piece.entry(), piece.content(), Path.of("/"), false);
             }
-            return directory.resolve(TOP);
+            return directory.resolve(TOP_DIRECTORY);
         });
     }
 
     private static TarEntry header(PackedFiles.Entry entry, Instant now) {
-        String name = TOP + "/" + entry.path();
+        String name = TOP_DIRECTORY + "/" + entry.path();
         var owner = new TarEntry.Owner(
                 Integer.toUnsignedLong(entry.owner().user()),
                 Integer.toUnsignedLong(entry.owner().group()));

@@ -8,10 +8,10 @@ import java.util.concurrent.locks.ReentrantLock;
 /// so that tasks become ready one after the other instead of all at the end.
 final class PrioritySemaphore {
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition forFirst = lock.newCondition();
-    private final Condition forOthers = lock.newCondition();
+    private final Condition priorityQueue = lock.newCondition();
+    private final Condition normalQueue = lock.newCondition();
     private int freePermits;
-    private int firstWaiting;
+    private int priorityWaiters;
 
     /// @param permits how many may run at once, at least 1
     PrioritySemaphore(int permits) {
@@ -21,14 +21,14 @@ final class PrioritySemaphore {
     /// Waits for permission, before all callers of [#acquire]; return it with [#release].
     void acquireWithPriority() throws InterruptedException {
         lock.lockInterruptibly();
-        firstWaiting++;
+        priorityWaiters++;
         try {
             while (freePermits == 0) {
-                forFirst.await();
+                priorityQueue.await();
             }
             freePermits--;
         } finally {
-            firstWaiting--;
+            priorityWaiters--;
             signalNext();
             lock.unlock();
         }
@@ -38,8 +38,8 @@ final class PrioritySemaphore {
     void acquire() throws InterruptedException {
         lock.lockInterruptibly();
         try {
-            while (freePermits == 0 || firstWaiting > 0) {
-                forOthers.await();
+            while (freePermits == 0 || priorityWaiters > 0) {
+                normalQueue.await();
             }
             freePermits--;
         } finally {
@@ -58,10 +58,10 @@ final class PrioritySemaphore {
     /// A thread that was woken but did not take the permission must wake the next one.
     private void signalNext() {
         if (freePermits > 0) {
-            if (firstWaiting > 0) {
-                forFirst.signal();
+            if (priorityWaiters > 0) {
+                priorityQueue.signal();
             } else {
-                forOthers.signal();
+                normalQueue.signal();
             }
         }
     }

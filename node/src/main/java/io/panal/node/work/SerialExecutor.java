@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 /// It may be closed at any time, even while a piece of work adds another.
 final class SerialExecutor implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SerialExecutor.class.getName());
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration LATE_AFTER = Duration.ofSeconds(20);
 
@@ -78,7 +78,7 @@ final class SerialExecutor implements AutoCloseable {
     public void close() {
         thread.shutdownNow().forEach(SerialExecutor::drop);
         try {
-            if (!thread.awaitTermination(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!thread.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.log(Level.WARNING, "work was submitted after the end");
             }
         } catch (InterruptedException _) {

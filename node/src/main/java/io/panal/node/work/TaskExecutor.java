@@ -69,7 +69,7 @@ public final class TaskExecutor implements AutoCloseable {
     private static final int CONTAINERS_AT_ONCE = 2 * Runtime.getRuntime().availableProcessors() + 4;
 
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
-    private static final int KILL = 9;
+    private static final int SIGKILL = 9;
 
     private final Containers containers;
     private final Dataplane dataplane;
@@ -78,15 +78,15 @@ public final class TaskExecutor implements AutoCloseable {
     private final VolumeKeeper volumes;
     private final TaskFiles files;
     private final ContainerCreation creation;
-    private final TaskDirectories here;
+    private final TaskDirectories localNode;
     private final Consumer<AgentEvent> agent;
-    private final PrioritySemaphore runtime = new PrioritySemaphore(CONTAINERS_AT_ONCE);
+    private final PrioritySemaphore runtimeLimit = new PrioritySemaphore(CONTAINERS_AT_ONCE);
     /// Limits the tasks whose volumes must be mounted, so that a silent server holds no permit of the other tasks.
-    private final PrioritySemaphore mounting = new PrioritySemaphore(CONTAINERS_AT_ONCE);
+    private final PrioritySemaphore mountLimit = new PrioritySemaphore(CONTAINERS_AT_ONCE);
 
     private final NetworkReconciler network;
     private final TaskHooks hooks;
-    private final ContainerVolumes mounted;
+    private final ContainerVolumes containerVolumes;
     private final LoadReporter load;
     private final HostRequirementWatch requirements;
     private final Map<String, Id<Task>> taskByContainer = new ConcurrentHashMap<>();
@@ -100,18 +100,18 @@ public final class TaskExecutor implements AutoCloseable {
             HttpsProxy proxy,
             ImageSource images,
             VolumeKeeper volumes,
-            TaskDirectories here,
+            TaskDirectories localNode,
             Consumer<AgentEvent> agent) {
         this.containers = host.containers();
         this.networks = host.networks().local();
         this.dataplane = dataplane;
         this.network = new NetworkReconciler(dataplane, networks, proxy);
         this.images = new EarlyPulls(images);
-        this.mounted = host.volumes();
+        this.containerVolumes = host.volumes();
         this.volumes = volumes;
-        this.files = new TaskFiles(here.run().resolve("files"));
+        this.files = new TaskFiles(localNode.run().resolve("files"));
         this.creation = new ContainerCreation(host);
-        this.here = here;
+        this.localNode = localNode;
         this.agent = agent;
         this.hooks = new TaskHooks(containers, creation);
         this.load = new LoadReporter(containers, proxy.counter());
@@ -166,11 +166,11 @@ public final class TaskExecutor implements AutoCloseable {
         networks.retainTasks(connected::contains);
         agent.accept(new AgentEvent.Found(found));
         found.stream()
-                .filter(each -> each.condition() == AgentEvent.FoundTask.Condition.WARMING)
-                .forEach(each -> reportFailingChecks(each.task(), each.containerId()));
+                .filter(foundTask -> foundTask.condition() == AgentEvent.FoundTask.Condition.WARMING)
+                .forEach(foundTask -> reportFailingChecks(foundTask.task(), foundTask.containerId()));
         found.stream()
-                .filter(each -> each.condition() == AgentEvent.FoundTask.Condition.UNHEALTHY)
-                .forEach(each -> onHealthChanged(each.task(), each.containerId(), Health.Status.UNHEALTHY));
+                .filter(foundTask -> foundTask.condition() == AgentEvent.FoundTask.Condition.UNHEALTHY)
+                .forEach(foundTask -> onHealthChanged(foundTask.task(), foundTask.containerId(), Health.Status.UNHEALTHY));
     }
 
     /// Removes the containers of all tasks, running or not, with their anonymous volumes and their logs.
@@ -258,7 +258,7 @@ public final class TaskExecutor implements AutoCloseable {
             case AgentEffect.Start(Id<Task> task, String container) ->
                 threads.execute(failTaskOnException(task, () -> start(task, container)));
             case AgentEffect.Abandon(Id<Task> task, String container) ->
-                threads.execute(() -> hooks.abandon(container).forEach(each -> kill(task, each)));
+                threads.execute(() -> hooks.abandon(container).forEach(containerId -> kill(task, containerId)));
             case AgentEffect.Stop(Id<Task> task, String container, String signal, Duration grace, boolean isSurplus) ->
                 threads.execute(() -> stop(task, container, signal, isSurplus ? drain(container, grace) : grace));
             case AgentEffect.Remove(Id<Task> task, String container) -> threads.execute(() -> remove(task, container));
@@ -299,18 +299,18 @@ public final class TaskExecutor implements AutoCloseable {
             Assignment hooked = pullHookImages(order);
             kind = TaskStatus.Reason.OTHER;
             CreateContainer request =
-                    TaskRequests.of(order, here.node(), here.description().get());
+                    TaskRequests.of(order, localNode.node(), localNode.description().get());
             List<ContainerSpec.Mount> mounts = request.hostConfig().files().mounts();
             volumes.requireCarried(mounts);
             volumes.awaitVolumes(order.volumes());
             if (order.service().isConfined()) {
                 for (ContainerSpec.Mount mount : TaskRequests.container(order).mounts()) {
-                    mounted.requireStackVolume(mount);
+                    containerVolumes.requireStackVolume(mount);
                 }
             }
             // Before it takes its turn, so that a silent mount delays no other task.
-            boolean hasLocalData = mounted.requireMounted(mounts);
-            PrioritySemaphore limit = mounted.hasDriverOptions(mounts) ? mounting : runtime;
+            boolean hasLocalData = containerVolumes.requireMounted(mounts);
+            PrioritySemaphore limit = containerVolumes.hasDriverOptions(mounts) ? mountLimit : runtimeLimit;
             limit.acquire();
             try {
                 Assignment numbered = allocateHostPorts(hooked);
@@ -353,11 +353,11 @@ public final class TaskExecutor implements AutoCloseable {
     /// Prepares what a request cannot say, the task's files and its network, and creates its container.
     private String createContainer(Assignment order, String image) throws IOException, InterruptedException {
         CreateContainer request =
-                TaskRequests.of(order, here.node(), here.description().get());
+                TaskRequests.of(order, localNode.node(), localNode.description().get());
         String id = ContainerCreation.newId();
         List<MountPlan> mounts = files.write(order, TaskRequests.container(order));
-        String asked = request.config().hostname();
-        String hostname = asked.isEmpty() ? id.substring(0, 12) : asked;
+        String requestedHostname = request.config().hostname();
+        String hostname = requestedHostname.isEmpty() ? id.substring(0, 12) : requestedHostname;
         Optional<NetworkReconciler.TaskAttachment> attached =
                 order.onHost() ? Optional.empty() : Optional.of(network.attach(order, hostname));
         var owner = new Owner.OfTask(
@@ -375,7 +375,7 @@ public final class TaskExecutor implements AutoCloseable {
                 request,
                 new ContainerCreation.Prepared(
                         id,
-                        order.subject(here.node()).name(),
+                        order.subject(localNode.node()).name(),
                         owner,
                         image,
                         attached.map(network -> new NetworkPlan.Joined(
@@ -397,7 +397,7 @@ public final class TaskExecutor implements AutoCloseable {
             Optional<Container> created = containers.find(container);
             boolean mustMount = created.isPresent()
                     && Volumes.firstWithOptions(created.get()).isPresent();
-            PrioritySemaphore limit = mustMount ? mounting : runtime;
+            PrioritySemaphore limit = mustMount ? mountLimit : runtimeLimit;
             limit.acquireWithPriority();
             try {
                 boolean _ = containers.start(container);
@@ -419,7 +419,7 @@ public final class TaskExecutor implements AutoCloseable {
     /// Stops the container of a task that has failed, because its program may still run.
     private void kill(Id<Task> task, String container) {
         try {
-            containers.kill(container, KILL);
+            containers.kill(container, SIGKILL);
         } catch (IOException gone) {
             LOG.log(
                     DEBUG,
@@ -574,10 +574,10 @@ public final class TaskExecutor implements AutoCloseable {
         return refused instanceof ContainersException known && known.reason() == ContainersException.Reason.MISSING;
     }
 
-    private void retryLater(Runnable piece) {
+    private void retryLater(Runnable action) {
         try {
             Thread.sleep(RETRY_PAUSE);
-            piece.run();
+            action.run();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

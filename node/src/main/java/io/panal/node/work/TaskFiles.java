@@ -22,8 +22,8 @@ import java.util.Optional;
 ///
 /// @param directory a directory on a tmpfs
 record TaskFiles(Path directory) {
-    private static final int READABLE = 0444;
-    private static final int PERMISSIONS = 07777;
+    private static final int DEFAULT_MODE = 0444;
+    private static final int MODE_MASK = 07777;
 
     /// Writes one file for each reference, because two references to one secret may differ in owner and mode.
     ///
@@ -43,7 +43,7 @@ record TaskFiles(Path directory) {
     }
 
     private static FileTarget defaultTarget(String name) {
-        return new FileTarget(name, "", "", READABLE);
+        return new FileTarget(name, "", "", DEFAULT_MODE);
     }
 
     private void write(List<MountPlan> mounts, Assignment order, String id, FileTarget target, String parent)
@@ -69,7 +69,7 @@ record TaskFiles(Path directory) {
         Files.write(path, content);
         Files.setAttribute(path, "unix:uid", parseOwnerId(target.uid()));
         Files.setAttribute(path, "unix:gid", parseOwnerId(target.gid()));
-        Files.setAttribute(path, "unix:mode", target.mode() & PERMISSIONS);
+        Files.setAttribute(path, "unix:mode", target.mode() & MODE_MASK);
         return path;
     }
 

@@ -37,9 +37,9 @@ final class TaskReadiness {
     /// A program that does not listen by then may never do so; it counts as running, as in Docker.
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(5);
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(100);
-    private static final int RESPONSE_MILLIS = 200;
+    private static final Duration POLL_INTERVAL_MIN = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL_MAX = Duration.ofMillis(100);
+    private static final int CONNECT_TIMEOUT_MILLIS = 200;
 
     private final NetworkNamespace namespace;
     private final Set<Integer> ports;
@@ -62,28 +62,28 @@ final class TaskReadiness {
             Set<Integer> exposed,
             IntPredicate isAwaited)
             throws IOException {
-        Set<Integer> taken = orders.overlays().stream()
+        Set<Integer> requiredPorts = orders.overlays().stream()
                 .flatMap(overlay -> overlay.services().stream())
-                .filter(each -> each.id().equals(service))
-                .flatMap(each -> each.routes().stream()
-                        .filter(route -> each.maySleep()
+                .filter(balanced -> balanced.id().equals(service))
+                .flatMap(balanced -> balanced.routes().stream()
+                        .filter(route -> balanced.maySleep()
                                 || isAwaited.test(route.port())
-                                || each.backends().stream().anyMatch(other -> other.port(route) != route.port())))
+                                || balanced.backends().stream().anyMatch(other -> other.port(route) != route.port())))
                 .map(Route::port)
                 .collect(Collectors.toCollection(HashSet::new));
         orders.overlays().stream()
                 .flatMap(overlay -> overlay.services().stream())
-                .filter(each -> each.id().equals(service))
-                .flatMap(each -> each.authPorts().stream())
+                .filter(balanced -> balanced.id().equals(service))
+                .flatMap(balanced -> balanced.authPorts().stream())
                 .filter(isAwaited::test)
-                .forEach(taken::add);
+                .forEach(requiredPorts::add);
         for (InetSocketAddress other : siblingAddresses(task, service, orders, exposed)) {
             // In the ingress network only nodes reach a task.
             if (acceptsConnections(isInIngress(other, orders) ? NetworkNamespace.ofProcess() : namespace, other)) {
-                taken.add(other.getPort());
+                requiredPorts.add(other.getPort());
             }
         }
-        return new TaskReadiness(namespace, taken);
+        return new TaskReadiness(namespace, requiredPorts);
     }
 
     /// Returns the addresses at which one other task of the service may accept connections.
@@ -92,22 +92,22 @@ final class TaskReadiness {
         List<InetSocketAddress> inside = new ArrayList<>();
         for (Overlay overlay : orders.overlays()) {
             Optional<BalancedService> known = overlay.services().stream()
-                    .filter(each -> each.id().equals(service))
+                    .filter(balanced -> balanced.id().equals(service))
                     .findFirst();
             Optional<Backend> other = known.stream()
-                    .flatMap(each -> each.backends().stream())
-                    .filter(each -> !each.name().endsWith("." + task))
+                    .flatMap(balanced -> balanced.backends().stream())
+                    .filter(backend -> !backend.name().endsWith("." + task))
                     .findFirst();
             if (other.isPresent()) {
                 Set<Integer> published = tcpTargetPorts(known.get());
-                Set<Integer> asked = overlay.ingress() ? published : exposed;
-                List<InetSocketAddress> places = asked.stream()
+                Set<Integer> candidatePorts = overlay.ingress() ? published : exposed;
+                List<InetSocketAddress> addresses = candidatePorts.stream()
                         .map(port -> new InetSocketAddress(other.get().ip(), port))
                         .toList();
-                if (overlay.ingress() && !places.isEmpty()) {
-                    return places;
+                if (overlay.ingress() && !addresses.isEmpty()) {
+                    return addresses;
                 }
-                inside = inside.isEmpty() ? new ArrayList<>(places) : inside;
+                inside = inside.isEmpty() ? new ArrayList<>(addresses) : inside;
             }
         }
         return inside;
@@ -131,7 +131,7 @@ final class TaskReadiness {
 
     private static boolean acceptsConnections(NetworkNamespace from, InetSocketAddress place) {
         try (SocketChannel channel = from.enter(SocketChannel::open)) {
-            channel.socket().connect(place, RESPONSE_MILLIS);
+            channel.socket().connect(place, CONNECT_TIMEOUT_MILLIS);
             return true;
         } catch (IOException refused) {
             return false;
@@ -151,14 +151,14 @@ final class TaskReadiness {
     /// Returns when the task listens or has ended, after a time limit, or when this thread is interrupted.
     void await(BooleanSupplier isRunning) throws IOException {
         Deadline end = Deadline.after(TIMEOUT);
-        Duration pause = SHORTEST_PAUSE;
+        Duration pause = POLL_INTERVAL_MIN;
         try (TcpSockets sockets = TcpSockets.open(namespace)) {
             while (!sockets.listeningPorts().containsAll(ports)
                     && isRunning.getAsBoolean()
                     && !end.isOver()
                     && !Thread.currentThread().isInterrupted()) {
                 LockSupport.parkNanos(pause.toNanos());
-                pause = pause.multipliedBy(2).compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : LONGEST_PAUSE;
+                pause = pause.multipliedBy(2).compareTo(POLL_INTERVAL_MAX) < 0 ? pause.multipliedBy(2) : POLL_INTERVAL_MAX;
             }
         }
     }

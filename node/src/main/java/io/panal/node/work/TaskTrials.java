@@ -31,7 +31,7 @@ import java.util.TreeSet;
 /// Runs the containers of services as their tasks would run, but in private networks and on data from a backup.
 public record TaskTrials(ContainerServices host, ImageSource images, TaskDirectories here) implements BackupTrials {
     /// A database that has just read a dump has much to write.
-    private static final Duration GRACE = Duration.ofMinutes(1);
+    private static final Duration STOP_GRACE = Duration.ofMinutes(1);
 
     @Override
     public OpenTrial open(List<Assignment> services) {
@@ -39,9 +39,9 @@ public record TaskTrials(ContainerServices host, ImageSource images, TaskDirecto
     }
 
     private final class Trial implements OpenTrial {
-        private final Instant begin = Instant.now();
+        private final Instant startedAt = Instant.now();
         private final List<String> ids = new ArrayList<>();
-        private final Set<String> standIns = new TreeSet<>();
+        private final Set<String> substitutedTargets = new TreeSet<>();
 
         /// The next daemon clears this directory, should this one be killed.
         private final TaskFiles files =
@@ -63,11 +63,11 @@ public record TaskTrials(ContainerServices host, ImageSource images, TaskDirecto
             for (ContainerSpec.Mount mount : task.hostConfig().files().mounts()) {
                 Path restored = data.get(mount.source());
                 if (restored != null) {
-                    var volume = new Volumes.Volume(mount.source(), begin, Map.of(), Map.of(), restored);
+                    var volume = new Volumes.Volume(mount.source(), startedAt, Map.of(), Map.of(), restored);
                     mounts.add(Volumes.RequestedVolume.of(mount.source(), mount.volumeOptions())
                             .toMountPlan(volume, mount));
                 } else if (!mount.source().isEmpty()) {
-                    standIns.add(mount.target());
+                    substitutedTargets.add(mount.target());
                 }
             }
             String id = ContainerCreation.newId();
@@ -95,14 +95,14 @@ public record TaskTrials(ContainerServices host, ImageSource images, TaskDirecto
         public List<String> stop() throws IOException {
             List<String> written = new ArrayList<>();
             for (String id : ids) {
-                boolean _ = host.containers().stop(id, Optional.empty(), GRACE);
+                boolean _ = host.containers().stop(id, Optional.empty(), STOP_GRACE);
                 for (MountPlan mount : host.containers()
                         .find(id)
                         .map(container -> container.plan().mounts())
                         .orElse(List.of())) {
                     if (mount instanceof MountPlan.Volume volume
-                            && standIns.contains(volume.target())
-                            && FileTrees.modifiedAt(Path.of(volume.source())).isAfter(begin)) {
+                            && substitutedTargets.contains(volume.target())
+                            && FileTrees.modifiedAt(Path.of(volume.source())).isAfter(startedAt)) {
                         written.add(volume.target());
                     }
                 }

@@ -11,35 +11,35 @@ import java.util.function.Supplier;
 final class TranslatedServiceCache {
     /// How many removed services in a row are skipped; a service that is not found within that distance is
     /// translated again.
-    private static final int NEAR = 16;
+    private static final int LOOKAHEAD = 16;
 
     private record Entry(BalancedService service, OverlayNetwork.Service translated) {}
 
-    private List<Entry> last = List.of();
-    private List<Entry> now = new ArrayList<>();
-    private int next;
+    private List<Entry> previous = List.of();
+    private List<Entry> current = new ArrayList<>();
+    private int cursor;
 
     /// Begins new orders; services that they do not contain are dropped.
     void begin() {
-        last = now;
-        now = new ArrayList<>(last.size() + NEAR);
-        next = 0;
+        previous = current;
+        current = new ArrayList<>(previous.size() + LOOKAHEAD);
+        cursor = 0;
     }
 
     /// Call this for all services of the orders, in their order.
     @SuppressWarnings("ReferenceEquality") // whatever is equal and another object is made anew
-    OverlayNetwork.Service translate(BalancedService service, Supplier<OverlayNetwork.Service> made) {
-        int end = Math.min(last.size(), next + NEAR);
-        for (int at = next; at < end; at++) {
-            Entry known = last.get(at);
+    OverlayNetwork.Service translate(BalancedService service, Supplier<OverlayNetwork.Service> translator) {
+        int end = Math.min(previous.size(), cursor + LOOKAHEAD);
+        for (int at = cursor; at < end; at++) {
+            Entry known = previous.get(at);
             if (known.service() == service) {
-                next = at + 1;
-                now.add(known);
+                cursor = at + 1;
+                current.add(known);
                 return known.translated();
             }
         }
-        Entry fresh = new Entry(service, made.get());
-        now.add(fresh);
+        Entry fresh = new Entry(service, translator.get());
+        current.add(fresh);
         return fresh.translated();
     }
 }

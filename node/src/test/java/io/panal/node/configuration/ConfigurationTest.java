@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ConfigurationTest {
     /// Keys that dockerd 28.5 accepts in its file, each tried with `--validate`; without those that it knows only
     /// as flags.
-    private static final String DOCKERS = """
+    private static final String DOCKERD_KEYS = """
             allow-direct-routing authorization-plugins bip bip6 bridge builder cdi-spec-dirs cgroup-parent containerd
             containerd-namespace containerd-plugins-namespace cpu-rt-period cpu-rt-runtime cri-containerd data-root debug
             default-address-pools default-cgroupns-mode default-gateway default-gateway-v6 default-ipc-mode
@@ -41,7 +41,7 @@ class ConfigurationTest {
 
     @Test
     void everyKeyOfDockerIsKnown() {
-        assertThat(Keys.names()).containsAll(Arrays.asList(DOCKERS.strip().split("\\s+")));
+        assertThat(Keys.names()).containsAll(Arrays.asList(DOCKERD_KEYS.strip().split("\\s+")));
         assertThat(Keys.names()).doesNotHaveDuplicates();
     }
 
@@ -62,12 +62,12 @@ class ConfigurationTest {
             {"iptables": false}                 | iptables false is not supported: networks and published ports are made of nf_tables
             {"storage-driver": "btrfs"}         | storage-driver "btrfs" is not supported
             """)
-    void aMistakeIsReportedWithItsFileAndPosition(String json, String told) throws IOException {
-        Configuration.CommandLine asked = writeSources(json, Map.of());
+    void aMistakeIsReportedWithItsFileAndPosition(String json, String expectedMessage) throws IOException {
+        Configuration.CommandLine sources = writeSources(json, Map.of());
 
-        assertThatThrownBy(asked::read)
+        assertThatThrownBy(sources::read)
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining(told)
+                .hasMessageContaining(expectedMessage)
                 .satisfies(refused -> assertThat(refused.getMessage())
                         .containsAnyOf(folder.resolve("daemon.json").toString(), "is not supported"));
     }

@@ -45,8 +45,8 @@ class ContainerSettingsTest {
             {"runtimes": {"one": {"path": "/a", "runtimeType": "b"}}}         | one needs either the path of a program, or a runtimeType
             {"runtimes": {"one": {"path": "/a", "runtimeArgs": ["--debug"]}}} | one: runtimeArgs is not supported: name a script
             """)
-    void anInvalidRuntimeIsRefused(String json, String told) {
-        assertThatThrownBy(() -> read(json)).isInstanceOf(IOException.class).hasMessageContaining(told);
+    void anInvalidRuntimeIsRefused(String json, String expectedMessage) {
+        assertThatThrownBy(() -> read(json)).isInstanceOf(IOException.class).hasMessageContaining(expectedMessage);
     }
 
     @Test

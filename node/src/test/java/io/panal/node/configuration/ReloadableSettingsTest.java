@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ReloadableSettingsTest {
     /// From Docker's documentation.
-    private static final String USUAL_FILE = """
+    private static final String TYPICAL_FILE = """
             {
               "data-root": "/srv/panal",
               "log-driver": "local",
@@ -53,7 +53,7 @@ class ReloadableSettingsTest {
 
     @Test
     void theDaemonAppliesTheSettingsOfItsFile() throws IOException {
-        ReloadableSettings settings = new ReloadableSettings(write(USUAL_FILE));
+        ReloadableSettings settings = new ReloadableSettings(write(TYPICAL_FILE));
         DaemonOptions options = settings.options();
 
         assertThat(options.directories().data()).isEqualTo(Path.of("/srv/panal"));
@@ -73,7 +73,7 @@ class ReloadableSettingsTest {
 
     @Test
     void aContainersOwnSettingsOverrideTheDefaultsOfTheFile() throws IOException {
-        var defaults = new ReloadableSettings(write(USUAL_FILE)).options().containers();
+        var defaults = new ReloadableSettings(write(TYPICAL_FILE)).options().containers();
 
         assertThat(defaults.applyLogDefaults(new LogDriverOptions("", Map.of("max-file", "2"))))
                 .isEqualTo(new LogDriverOptions("local", Map.of("max-size", "10m", "max-file", "2")));
@@ -107,12 +107,12 @@ class ReloadableSettingsTest {
             {"default-network-opts": {"overlay": {"a": "b"}}}           | only the driver bridge has defaults
             {"default-ulimits": {"nofile": {"Soft": 2, "Hard": 1}}}     | the soft limit, 2, is above the hard one, 1
             """)
-    void anInvalidValueIsRefusedBeforeTheDaemonStarts(String json, String told) throws IOException {
-        Configuration.CommandLine asked = write(json);
+    void anInvalidValueIsRefusedBeforeTheDaemonStarts(String json, String expectedMessage) throws IOException {
+        Configuration.CommandLine sources = write(json);
 
-        assertThatThrownBy(() -> Daemon.check(asked))
+        assertThatThrownBy(() -> Daemon.check(sources))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining(told);
+                .hasMessageContaining(expectedMessage);
     }
 
     @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 /// Programs decide by the status and the words of a refusal, so both are Docker's.
 @Timeout(120)
 class BadInputTest extends SharedEngineFixture {
-    private static final Map<String, String> CREATIONS =
+    private static final Map<String, String> CREATE_BODY_TEMPLATES =
             Map.of("create", "@", "host", "`HostConfig`:{@}", "mount", "`HostConfig`:{`Mounts`:[{@}]}");
 
     private static String send(String request, String body) throws IOException {
@@ -35,11 +35,11 @@ class BadInputTest extends SharedEngineFixture {
     @CsvFileSource(resources = "bad-input.txt", delimiter = '|')
     void aRequestIsRefusedAsByDocker(String request, String body, int status, String words) throws IOException {
         String sent = body == null ? "" : body;
-        String response = CREATIONS.containsKey(request)
+        String response = CREATE_BODY_TEMPLATES.containsKey(request)
                 ? send(
                         "POST /containers/create",
                         "{`Image`:`busybox`,%s}"
-                                .formatted(CREATIONS.get(request).replace("@", sent)))
+                                .formatted(CREATE_BODY_TEMPLATES.get(request).replace("@", sent)))
                 : send(request, sent);
 
         assertThat(response).startsWith("HTTP/1.1 " + status).contains(words);

@@ -65,7 +65,7 @@ class BuildSecretsTest {
 
     @Test
     void secretsAndSshAgentsAreVisibleOnlyToTheMountingCommand() throws Exception {
-        StringBuffer told = new StringBuffer();
+        StringBuffer output = new StringBuffer();
         Path agent = directory.resolve("agent");
         byte[] configuration;
         try (EngineHost host = new EngineHost(new NoSwarm(), (_, _, _) -> {});
@@ -83,12 +83,12 @@ class BuildSecretsTest {
                                     .orElseThrow(),
                             runs,
                             directory),
-                    new ClassicSteps(told::append, _ -> {}));
+                    new ClassicSteps(output::append, _ -> {}));
             configuration = host.containers.images().readConfigurationJson(image);
             assertThat(BuildCommandRunner.secretsRoot(parts)).isEmptyDirectory();
         }
 
-        assertThat(told.toString())
+        assertThat(output.toString())
                 .containsPattern("-r--------\\s+1 5\\s+0\\s+6 ")
                 .contains("hiddenthe same\n", "reached\n");
         assertThat(configuration)

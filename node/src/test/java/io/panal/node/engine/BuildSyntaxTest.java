@@ -131,13 +131,13 @@ class BuildSyntaxTest {
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < 3; i++) {
                 String number = "NUMBER=" + i;
-                Callable<StockDocker.Outcome> one =
+                Callable<StockDocker.Outcome> buildCall =
                         () -> host.docker.run("build", "--build-arg", number, directory.toString());
-                builds.add(scope.submit(one));
+                builds.add(scope.submit(buildCall));
             }
         }
-        for (Future<StockDocker.Outcome> each : builds) {
-            assertThat(each.get().out()).contains("Successfully built");
+        for (Future<StockDocker.Outcome> build : builds) {
+            assertThat(build.get().out()).contains("Successfully built");
         }
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 /// Tests the life of containers with the stock docker client, from the start to what remains after the end.
 @Timeout(120)
 class ContainerLifeTest extends SharedEngineFixture {
-    private static final String REFUSED = "{{.State.ExitCode}} {{ne .State.Error \"\"}}";
+    private static final String EXIT_AND_ERROR_FORMAT = "{{.State.ExitCode}} {{ne .State.Error \"\"}}";
 
     @Test
     void aContainerWithARestartPolicyIsRestarted() throws Exception {
@@ -52,8 +52,8 @@ class ContainerLifeTest extends SharedEngineFixture {
         Path away = Files.move(needed, host.directory.resolve("away"));
         Files.delete(away.resolve("go"));
 
-        host.awaitOutput("127 true", "inspect", "back", "--format", REFUSED);
-        host.awaitOutput("127 true", "inspect", "stopped", "--format", REFUSED);
+        host.awaitOutput("127 true", "inspect", "back", "--format", EXIT_AND_ERROR_FORMAT);
+        host.awaitOutput("127 true", "inspect", "stopped", "--format", EXIT_AND_ERROR_FORMAT);
         host.docker.run("stop", "stopped");
         String count = host.docker
                 .run("inspect", "stopped", "--format", "{{.RestartCount}}")

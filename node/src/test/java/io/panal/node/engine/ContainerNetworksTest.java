@@ -164,7 +164,7 @@ class ContainerNetworksTest extends SharedEngineFixture {
 
     @Test
     void aNetworkCanTakeItsSettingsFromAConfigurationOnlyNetwork() throws Exception {
-        String[] shown = {
+        String[] inspect = {
             "network", "inspect", "--format", "{{.Driver}} {{json .IPAM.Config}} {{.Options}} {{.ConfigFrom}}"
         };
         assertThat(host.docker
@@ -184,11 +184,11 @@ class ContainerNetworksTest extends SharedEngineFixture {
                 .isEmpty();
 
         assertThat(host.docker
-                        .run(shown[0], shown[1], shown[2], shown[3], "like")
+                        .run(inspect[0], inspect[1], inspect[2], inspect[3], "like")
                         .out())
                 .isEqualTo("null [{\"Subnet\":\"10.78.0.0/24\"}] map[parent:eth0.7] {}\n");
         assertThat(host.docker
-                        .run(shown[0], shown[1], shown[2], shown[3], "made")
+                        .run(inspect[0], inspect[1], inspect[2], inspect[3], "made")
                         .out())
                 .isEqualTo("macvlan [{\"Subnet\":\"10.78.0.0/24\"}] map[parent:eth0.7] {like}\n");
         assertThat(host.docker

@@ -50,10 +50,10 @@ class DevicesTest extends SharedEngineFixture {
 
     @Test
     void aDeviceAddsItsNodesFilesVariablesGroupsAndHooks() throws Exception {
-        String asked = "echo $ALL $ONE; stat -c '%a %g %t:%T' /dev/nothing; head -c 2 /dev/nothing | wc -c;"
+        String script = "echo $ALL $ONE; stat -c '%a %g %t:%T' /dev/nothing; head -c 2 /dev/nothing | wc -c;"
                 + " cmp /opt/name /proc/sys/kernel/hostname; grep Groups /proc/self/status";
 
-        assertThat(run("--uts host --device acme.com/tool=one --device acme.com/tool=two", asked))
+        assertThat(run("--uts host --device acme.com/tool=one --device acme.com/tool=two", script))
                 .startsWith("yes 2\n640 44 1:5\n2\n")
                 .containsPattern("Groups:.* 44 ");
         assertThat(directory.resolve("hooked")).exists();

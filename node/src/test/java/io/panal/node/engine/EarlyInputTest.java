@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @RequiresRoot
 class EarlyInputTest {
-    private static final Pattern EXEC = Pattern.compile("\"Id\":\"([0-9a-f]{64})\"");
+    private static final Pattern EXEC_ID = Pattern.compile("\"Id\":\"([0-9a-f]{64})\"");
     private static final int ROUNDS = 50;
     private static EngineHost host;
 
@@ -47,15 +47,15 @@ class EarlyInputTest {
     }
 
     /// Sends all data in one write, and reads until `expected` or the end.
-    private static String sendAndReadUntil(String sent, String expected) throws IOException {
+    private static String sendAndReadUntil(String request, String expected) throws IOException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()))) {
-            channel.write(ByteBuffer.wrap(sent.getBytes(UTF_8)));
-            StringBuilder shown = new StringBuilder();
+            channel.write(ByteBuffer.wrap(request.getBytes(UTF_8)));
+            StringBuilder response = new StringBuilder();
             ByteBuffer piece = ByteBuffer.allocate(1024);
-            while (shown.indexOf(expected) < 0 && channel.read(piece.clear()) >= 0) {
-                shown.append(UTF_8.decode(piece.flip()));
+            while (response.indexOf(expected) < 0 && channel.read(piece.clear()) >= 0) {
+                response.append(UTF_8.decode(piece.flip()));
             }
-            return shown.toString();
+            return response.toString();
         }
     }
 
@@ -75,14 +75,14 @@ class EarlyInputTest {
     void earlyInputReachesAnExec() throws Exception {
         String upgrade = "Connection: Upgrade\r\nUpgrade: tcp\r\n";
         for (int i = 0; i < ROUNDS; i++) {
-            String asked = sendAndReadUntil(
+            String createResponse = sendAndReadUntil(
                     formatPost(
                             "/containers/cat/exec",
                             "{\"AttachStdin\":true,\"AttachStdout\":true,\"Cmd\":[\"head\",\"-n\",\"1\"]}",
                             ""),
                     "}");
-            Matcher id = EXEC.matcher(asked);
-            assertThat(id.find()).as(asked).isTrue();
+            Matcher id = EXEC_ID.matcher(createResponse);
+            assertThat(id.find()).as(createResponse).isTrue();
             String line = "line " + i + ".";
 
             assertThat(sendAndReadUntil(

@@ -81,7 +81,7 @@ final class EngineHost implements AutoCloseable {
                 directory.resolve("data"),
                 directory.resolve("run"),
                 "/panal-test-" + directory.getFileName(),
-                ContainerDefaults.USUAL.withDevicesAndRuntimes(List.of(directory.resolve("cdi")), RUNTIMES));
+                ContainerDefaults.DEFAULT.withDevicesAndRuntimes(List.of(directory.resolve("cdi")), RUNTIMES));
         containers = Containers.open(containerd, settings, watch);
         BusyboxImage.load(containers.images());
         var facts = new EngineFacts(
@@ -140,8 +140,8 @@ final class EngineHost implements AutoCloseable {
         docker = new StockDocker("unix://" + socket());
     }
 
-    private static NetworkHealth failNetworkCheck(Node node, boolean mending) throws IOException {
-        throw new IOException("node %s has no network to mend: %b".formatted(node.id(), mending));
+    private static NetworkHealth failNetworkCheck(Node node, boolean repair) throws IOException {
+        throw new IOException("node %s has no network to mend: %b".formatted(node.id(), repair));
     }
 
     private static ByteStream failNodeConnection(Id<Node> node) throws IOException {
@@ -153,11 +153,11 @@ final class EngineHost implements AutoCloseable {
     }
 
     /// Repeats a docker command for up to a minute until its output contains `expected`.
-    void awaitOutput(String expected, String... question) throws Exception {
+    void awaitOutput(String expected, String... arguments) throws Exception {
         Instant deadline = Instant.now().plusSeconds(60);
-        String response = docker.run(question).out();
+        String response = docker.run(arguments).out();
         while (!response.contains(expected) && Instant.now().isBefore(deadline)) {
-            response = docker.run(question).out();
+            response = docker.run(arguments).out();
         }
         assertThat(response).contains(expected);
     }

@@ -31,10 +31,10 @@ class EventsTest extends SharedEngineFixture {
     private static List<JsonNode> eventsOf(Instant since, String id) throws Exception {
         List<JsonNode> events = new ArrayList<>();
         String until = Instant.now().plusMillis(500).toString();
-        String told = host.docker
+        String output = host.docker
                 .run("events", "--since", since.toString(), "--until", until, "--format", "{{json .}}")
                 .out();
-        for (String line : told.lines().toList()) {
+        for (String line : output.lines().toList()) {
             JsonNode event = Codec.JSON.parse(line.getBytes(StandardCharsets.UTF_8));
             JsonNode actor = event.path("Actor");
             boolean isOurs = actor.path("ID").asString("").equals(id)
@@ -156,7 +156,7 @@ class EventsTest extends SharedEngineFixture {
     private static List<String> eventLinesOfType(Instant since, String type) throws Exception {
         String until = Instant.now().plusMillis(500).toString();
         String form = "{{.Action}} {{.Actor.ID}} {{index .Actor.Attributes \"reclaimed\"}}";
-        String told = host.docker
+        String output = host.docker
                 .run(
                         "events",
                         "--since",
@@ -168,7 +168,7 @@ class EventsTest extends SharedEngineFixture {
                         "--format",
                         form)
                 .out();
-        return told.lines().map(line -> line.strip()).toList();
+        return output.lines().map(line -> line.strip()).toList();
     }
 
     @Test
@@ -208,10 +208,10 @@ class EventsTest extends SharedEngineFixture {
                 .strip();
         host.docker.run("rm", "-v", kept);
 
-        List<String> told = eventLinesOfType(since, "volume");
-        assertThat(told).contains("create " + volume, "destroy " + volume);
-        assertThat(told.stream().filter(line -> line.startsWith("create"))).hasSize(2);
-        assertThat(told.stream().filter(line -> line.startsWith("destroy"))).hasSize(2);
+        List<String> volumeEvents = eventLinesOfType(since, "volume");
+        assertThat(volumeEvents).contains("create " + volume, "destroy " + volume);
+        assertThat(volumeEvents.stream().filter(line -> line.startsWith("create"))).hasSize(2);
+        assertThat(volumeEvents.stream().filter(line -> line.startsWith("destroy"))).hasSize(2);
         assertThat(host.docker.run("volume", "ls", "-q").out()).doesNotContain(volume);
     }
 
@@ -251,7 +251,7 @@ class EventsTest extends SharedEngineFixture {
         host.docker.run("run", "-d", "--name", "busy", "busybox", "sleep", "60");
         host.docker.run("exec", "busy", "sh", "-c", "exit 3");
 
-        StockDocker.Outcome told = host.docker.run(
+        StockDocker.Outcome events = host.docker.run(
                 "events",
                 "--since",
                 begin.toString(),
@@ -261,7 +261,7 @@ class EventsTest extends SharedEngineFixture {
                 "container=busy",
                 "--format",
                 "{{.Action}} {{.Actor.Attributes.exitCode}}");
-        assertThat(told.out()).contains("exec_create: sh -c exit 3", "exec_start: sh -c exit 3", "exec_die 3");
+        assertThat(events.out()).contains("exec_create: sh -c exit 3", "exec_start: sh -c exit 3", "exec_die 3");
         host.docker.run("rm", "-f", "busy");
     }
 }

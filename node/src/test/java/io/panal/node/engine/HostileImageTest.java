@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The author of an image may be a stranger: its links and paths lead only to its own files.
 @Timeout(300)
 class HostileImageTest extends SharedEngineFixture {
-    private static String dockerOrFail(String... words) throws Exception {
-        StockDocker.Outcome outcome = host.docker.run(words);
+    private static String dockerOrFail(String... arguments) throws Exception {
+        StockDocker.Outcome outcome = host.docker.run(arguments);
         assertThat(outcome.code()).as(outcome.toString()).isZero();
         return outcome.out().strip();
     }
@@ -55,16 +55,16 @@ class HostileImageTest extends SharedEngineFixture {
     /// The host and the image both have the directory, each with a file of its own.
     @ParameterizedTest(name = "VOLUME {0}/directory")
     @CsvSource({"/absolute", "/relative", "/../../../../../../../../../..", "/"})
-    void aVolumeGetsTheFilesOfTheImageAndNoneOfTheHost(String way) throws Exception {
-        Path both = Files.createDirectories(host.directory.resolve("private"));
-        Files.writeString(both.resolve("of-host"), "marker");
+    void aVolumeGetsTheFilesOfTheImageAndNoneOfTheHost(String pathPrefix) throws Exception {
+        Path directory = Files.createDirectories(host.directory.resolve("private"));
+        Files.writeString(directory.resolve("of-host"), "marker");
         String links = """
                 RUN ln -s / /absolute && ln -s ../../../../../../../../../.. /relative
                 RUN mkdir -p %1$s && touch %1$s/of-image
-                """.formatted(both);
+                """.formatted(directory);
 
-        assertThat(filesInNewVolume("create", buildImage(links + "VOLUME " + way + both))).containsExactly("of-image");
-        assertThat(filesInNewVolume("create", "-v", "named" + way.length() + ":" + way + both, buildImage(links)))
+        assertThat(filesInNewVolume("create", buildImage(links + "VOLUME " + pathPrefix + directory))).containsExactly("of-image");
+        assertThat(filesInNewVolume("create", "-v", "named" + pathPrefix.length() + ":" + pathPrefix + directory, buildImage(links)))
                 .containsExactly("of-image");
     }
 

@@ -50,12 +50,12 @@ class InputTest extends SharedEngineFixture {
     }
 
     private static String readUntil(SocketChannel channel, String expected) throws IOException {
-        StringBuilder shown = new StringBuilder();
+        StringBuilder output = new StringBuilder();
         ByteBuffer piece = ByteBuffer.allocate(1024);
-        while (shown.indexOf(expected) < 0 && channel.read(piece.clear()) >= 0) {
-            shown.append(UTF_8.decode(piece.flip()));
+        while (output.indexOf(expected) < 0 && channel.read(piece.clear()) >= 0) {
+            output.append(UTF_8.decode(piece.flip()));
         }
-        return shown.toString();
+        return output.toString();
     }
 
     @Test

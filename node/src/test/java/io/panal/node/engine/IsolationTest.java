@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 class IsolationTest extends SharedEngineFixture {
     /// Asks the kernel with the host's python, since busybox makes no calls by their numbers.
-    private static final String ASK = """
+    private static final String SYSCALL_PROBE = """
             import ctypes
             c = ctypes.CDLL(None, use_errno=True)
             def errno(answer): return 0 if answer >= 0 else ctypes.get_errno()
@@ -51,7 +51,7 @@ class IsolationTest extends SharedEngineFixture {
     void afAlgVsockAndIoUringAreDenied() throws Exception {
         String notPermitted = "0 1 1 1\n";
 
-        assertThat(run("-v /:/host:ro", "busybox", "chroot", "/host", "/usr/bin/python3", "-c", ASK))
+        assertThat(run("-v /:/host:ro", "busybox", "chroot", "/host", "/usr/bin/python3", "-c", SYSCALL_PROBE))
                 .isEqualTo(notPermitted);
     }
 
@@ -112,10 +112,10 @@ class IsolationTest extends SharedEngineFixture {
     void deviceOomScoreCpusetAndCgroupOptionsAreApplied() throws Exception {
         String options = "--device /dev/zero:/dev/nothing:r --oom-score-adj 500 --cpuset-cpus 0 --cgroupns private"
                 + " --memory 64m --memory-swap 96m";
-        String asked = "busybox head -c 3 /dev/nothing | busybox wc -c; cat /proc/self/oom_score_adj;"
+        String script = "busybox head -c 3 /dev/nothing | busybox wc -c; cat /proc/self/oom_score_adj;"
                 + " grep Cpus_allowed_list /proc/self/status; grep -v ':/$' /proc/self/cgroup";
 
-        assertThat(run(options, "sh", "-c", asked)).isEqualTo("3\n500\nCpus_allowed_list:\t0\n");
+        assertThat(run(options, "sh", "-c", script)).isEqualTo("3\n500\nCpus_allowed_list:\t0\n");
     }
 
     @ParameterizedTest
@@ -154,19 +154,19 @@ class IsolationTest extends SharedEngineFixture {
 
     @ParameterizedTest
     @CsvSource({"runc, runc", "io.containerd.runc.v2, io.containerd.runc.v2", "other, other", "'', runc"})
-    void aContainerUsesTheChosenRuntime(String name, String shown) throws Exception {
-        String made = host.docker
+    void aContainerUsesTheChosenRuntime(String name, String expectedRuntime) throws Exception {
+        String createErrors = host.docker
                 .run("create", "--name", "made", "--runtime", name, "busybox", "echo", "up")
                 .err();
 
-        assertThat(made).isEmpty();
+        assertThat(createErrors).isEmpty();
         assertThat(host.docker.run("start", "-a", "made").out()).isEqualTo("up\n");
         assertThat(host.docker
                         .run("inspect", "made", "--format", "{{.HostConfig.Runtime}}")
                         .out())
-                .isEqualTo(shown + "\n");
+                .isEqualTo(expectedRuntime + "\n");
         assertThat(host.docker.run("info", "--format", "{{json .Runtimes}}").out())
-                .contains("\"%s\"".formatted(shown));
+                .contains("\"%s\"".formatted(expectedRuntime));
         host.docker.run("rm", "made");
     }
 
@@ -178,14 +178,14 @@ class IsolationTest extends SharedEngineFixture {
     /// Kernels without BFQ and `io.weight` have no disk weights; the API shows the weights in force.
     @Test
     void aDiskWeightIsAppliedOrOmittedWithAWarning() throws Exception {
-        StockDocker.Outcome made =
+        StockDocker.Outcome creation =
                 host.docker.run("create", "--name", "light", "--blkio-weight", "300", "busybox", "true");
-        String shown = host.docker
+        String effectiveWeight = host.docker
                 .run("inspect", "light", "--format", "{{.HostConfig.BlkioWeight}}")
                 .out();
 
-        assertThat(shown).isEqualTo(host.containers.diskWeights().whole() ? "300\n" : "0\n");
-        assertThat(made.err().contains("Weight discarded.")).isEqualTo(shown.equals("0\n"));
+        assertThat(effectiveWeight).isEqualTo(host.containers.diskWeights().whole() ? "300\n" : "0\n");
+        assertThat(creation.err().contains("Weight discarded.")).isEqualTo(effectiveWeight.equals("0\n"));
         assertThat(host.docker.run("start", "-a", "light").code()).isZero();
         host.docker.run("rm", "light");
         // The client of Debian 13 drops --device-read-bps (findings/docker-26-drops-disk-limits.sh).

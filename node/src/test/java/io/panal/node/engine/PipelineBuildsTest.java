@@ -33,8 +33,8 @@ import tools.jackson.databind.JsonNode;
 /// Tests builds as pipelines and libraries ask for them: other platforms, remote contexts, a bounded cache.
 @Timeout(180)
 class PipelineBuildsTest extends SharedEngineFixture {
-    private static final InetSocketAddress ANYWHERE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    private static final String PLATFORM = "{{.Os}}/{{.Architecture}}/{{.Variant}}";
+    private static final InetSocketAddress ANY_LOOPBACK_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    private static final String PLATFORM_FORMAT = "{{.Os}}/{{.Architecture}}/{{.Variant}}";
 
     private static StockDocker buildx;
 
@@ -66,13 +66,13 @@ class PipelineBuildsTest extends SharedEngineFixture {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), ISO_8859_1);
-        assertThat(process.waitFor()).as(said).isZero();
+        String output = new String(process.getInputStream().readAllBytes(), ISO_8859_1);
+        assertThat(process.waitFor()).as(output).isZero();
     }
 
     @Test
     void twoPlatformsArePushedWithoutAnEmulatorAndEachGetsItsOwnBase() throws Exception {
-        try (RegistryServer registry = RegistryServer.start(ANYWHERE, directory.resolve("registry"))) {
+        try (RegistryServer registry = RegistryServer.start(ANY_LOOPBACK_PORT, directory.resolve("registry"))) {
             String base = "127.0.0.1:%d/base".formatted(registry.address().getPort());
             Path crossed = createContext("""
                     FROM --platform=$BUILDPLATFORM busybox AS compiler
@@ -99,7 +99,7 @@ class PipelineBuildsTest extends SharedEngineFixture {
             runOrFail(
                     host.docker,
                     "build --platform linux/s390x -t foreign " + createContext("FROM %s\nCOPY . /".formatted(base)));
-            assertThat(runOrFail(buildx, "image inspect foreign -f " + PLATFORM)).isEqualTo("linux/s390x/\n");
+            assertThat(runOrFail(buildx, "image inspect foreign -f " + PLATFORM_FORMAT)).isEqualTo("linux/s390x/\n");
         }
     }
 
@@ -107,7 +107,7 @@ class PipelineBuildsTest extends SharedEngineFixture {
     void anImageHasTheRequestedPlatformAndAFailedCommandNamesTheEmulator() throws Exception {
         Path context = createContext("FROM --platform=$BUILDPLATFORM busybox\n");
         runOrFail(buildx, "build --platform linux/arm/v6 -t small " + context);
-        assertThat(runOrFail(buildx, "image inspect small -f " + PLATFORM)).isEqualTo("linux/arm/v6\n");
+        assertThat(runOrFail(buildx, "image inspect small -f " + PLATFORM_FORMAT)).isEqualTo("linux/arm/v6\n");
 
         String failed = buildx.run("build", createContext("FROM small\nRUN false\n").toString())
                 .err();
@@ -115,7 +115,7 @@ class PipelineBuildsTest extends SharedEngineFixture {
         try (var emulators = Files.list(Path.of("/proc/sys/fs/binfmt_misc"))) {
             assertThat(failed.contains("this stage is for linux/arm/v6, and this host has no emulator"))
                     .as(failed)
-                    .isEqualTo(emulators.noneMatch(each -> each.toString().contains("qemu-")));
+                    .isEqualTo(emulators.noneMatch(emulator -> emulator.toString().contains("qemu-")));
         }
     }
 
@@ -132,7 +132,7 @@ class PipelineBuildsTest extends SharedEngineFixture {
         List<String> logins = new CopyOnWriteArrayList<>();
         Filter noting = Filter.beforeHandler(
                 "logins", call -> logins.addAll(call.getRequestHeaders().getOrDefault("Authorization", List.of())));
-        HttpServer server = HttpServer.create(ANYWHERE, 0, "/", SimpleFileServer.createFileHandler(directory), noting);
+        HttpServer server = HttpServer.create(ANY_LOOPBACK_PORT, 0, "/", SimpleFileServer.createFileHandler(directory), noting);
         server.start();
         try {
             String site = "http://127.0.0.1:%d/".formatted(server.getAddress().getPort());
@@ -170,10 +170,10 @@ class PipelineBuildsTest extends SharedEngineFixture {
 
     @Test
     void optionsThatDockerIgnoresAreIgnored() throws Exception {
-        String said =
+        String output =
                 runOrFail(buildx, "build -o type=image,name=loaded,load=true,colour=red " + createContext("FROM busybox"));
 
-        assertThat(said).contains("colour=red").doesNotContain("load=true");
+        assertThat(output).contains("colour=red").doesNotContain("load=true");
         assertThat(runOrFail(buildx, "images -q loaded")).isNotEmpty();
     }
 
@@ -183,7 +183,7 @@ class PipelineBuildsTest extends SharedEngineFixture {
                         "build", "--sbom=true", createContext("FROM busybox").toString())
                 .err();
         String line = refusal.lines()
-                .filter(each -> each.startsWith("docker "))
+                .filter(outputLine -> outputLine.startsWith("docker "))
                 .findFirst()
                 .orElseThrow();
 
@@ -261,7 +261,7 @@ class PipelineBuildsTest extends SharedEngineFixture {
 
     @Test
     void annotationsArePushedAtTheRequestedLevels() throws Exception {
-        try (RegistryServer registry = RegistryServer.start(ANYWHERE, directory.resolve("registry"))) {
+        try (RegistryServer registry = RegistryServer.start(ANY_LOOPBACK_PORT, directory.resolve("registry"))) {
             String name = "127.0.0.1:%d/noted".formatted(registry.address().getPort());
             String build = "build --push %s --annotation manifest:k=v --annotation manifest[linux/amd64]:k=own -t %s:"
                     .formatted(createContext("FROM scratch\nCOPY Dockerfile /\n"), name);
@@ -300,7 +300,7 @@ class PipelineBuildsTest extends SharedEngineFixture {
             compression=gzip,compression-level=9,oci-mediatypes=false                       | GZIP GZIP | docker
             """)
     void pushedLayersHaveTheCompressionOfTheOutput(String options, String expected, String types) throws Exception {
-        try (RegistryServer registry = RegistryServer.start(ANYWHERE, directory.resolve("registry"))) {
+        try (RegistryServer registry = RegistryServer.start(ANY_LOOPBACK_PORT, directory.resolve("registry"))) {
             String name = "127.0.0.1:%d/packed".formatted(registry.address().getPort());
             runOrFail(buildx, "build --push -t %s:base %s".formatted(name, createContext("FROM busybox")));
             Path context = createContext("FROM %s:base\nRUN echo %s >/made\n".formatted(name, options));

@@ -146,7 +146,7 @@ class RestartingTest extends SharedEngineFixture {
     void autoRemovedContainersReportTheirExitCodes() throws Exception {
         List<Integer> codes = IntStream.rangeClosed(1, 16).boxed().toList();
 
-        List<Integer> told = runConcurrently(
+        List<Integer> reportedCodes = runConcurrently(
                 8,
                 codes.stream()
                         .<Callable<Integer>>map(code -> () -> host.docker
@@ -154,7 +154,7 @@ class RestartingTest extends SharedEngineFixture {
                                 .code())
                         .toList());
 
-        assertThat(told).isEqualTo(codes);
+        assertThat(reportedCodes).isEqualTo(codes);
         assertThat(host.docker.run("ps", "-aq", "-f", "label=brief").out()).isEmpty();
     }
 

@@ -175,7 +175,7 @@ class SaveTest {
     }
 
     /// Nothing listens there.
-    private static final String GONE = "127.0.0.1:1/moved";
+    private static final String UNREACHABLE_REPOSITORY = "127.0.0.1:1/moved";
 
     /// Makes `moved.tar` as Docker's containerd store does: compressed layers, and an index of two platforms of
     /// which
@@ -216,9 +216,9 @@ class SaveTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", GONE + ":1"})
+    @ValueSource(strings = {"", UNREACHABLE_REPOSITORY + ":1"})
     void aLoadedImageIsFoundByTheDigestOfItsIndex(String name) throws Exception {
-        String pinned = GONE + ":1@" + writeContainerdArchive(name, "");
+        String pinned = UNREACHABLE_REPOSITORY + ":1@" + writeContainerdArchive(name, "");
 
         assertThat(loadContainerdArchive().out()).startsWith(name.isEmpty() ? "Loaded image ID: " : "Loaded image: " + name);
 
@@ -228,12 +228,12 @@ class SaveTest {
 
     @Test
     void anImageWithoutItsManifestFailsToRunByDigestWithARemedy() throws Exception {
-        String pinned = GONE + ":1@" + writeContainerdArchive(GONE + ":1", "rm blobs/sha256/$sum");
+        String pinned = UNREACHABLE_REPOSITORY + ":1@" + writeContainerdArchive(UNREACHABLE_REPOSITORY + ":1", "rm blobs/sha256/$sum");
         assertThat(loadContainerdArchive().err()).isEmpty();
 
         assertThat(docker("run", "--rm", pinned, "cat", "/text").err()).contains("name it without the digest");
-        assertThat(docker("run", "--rm", GONE + ":1", "cat", "/text").out()).isEqualTo(directory.toString());
-        docker("rmi", GONE + ":1");
+        assertThat(docker("run", "--rm", UNREACHABLE_REPOSITORY + ":1", "cat", "/text").out()).isEqualTo(directory.toString());
+        docker("rmi", UNREACHABLE_REPOSITORY + ":1");
     }
 
     @ParameterizedTest
@@ -242,10 +242,10 @@ class SaveTest {
             sed -i "s/moved:1/moved@sha256:$config/" manifest.json | does not have this digest
             """)
     void anArchiveCannotForgeADigest(String edit, String error) throws Exception {
-        String digest = writeContainerdArchive(GONE + ":1", edit);
+        String digest = writeContainerdArchive(UNREACHABLE_REPOSITORY + ":1", edit);
 
         assertThat(loadContainerdArchive().err()).contains(error);
-        assertThat(imageId(GONE + "@" + digest)).isEmpty();
+        assertThat(imageId(UNREACHABLE_REPOSITORY + "@" + digest)).isEmpty();
     }
 
     @Test

@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Timeout(120)
 class SdkCallsTest extends SharedEngineFixture {
     private static final String NAME = "quick";
-    private static final int OFTEN = 10;
+    private static final int REPETITIONS = 10;
 
     /// @return head and body as text, with one character for each byte
     static String sendRequest(String method, String path, String body) throws IOException {
@@ -84,13 +84,13 @@ class SdkCallsTest extends SharedEngineFixture {
 
     @Test
     void anOptionEnablesIpv6AndUnknownOptionsGetAWarning() throws Exception {
-        String made = sendRequest("POST", "/networks/create", """
+        String createResponse = sendRequest("POST", "/networks/create", """
                 {"Name":"six","Options":{"com.docker.network.enable_ipv6":"true","a":"1"},"IPAM":{"Options":{"b":"2"}}}""");
-        String shown = sendRequest("GET", "/networks/six", "");
+        String inspectResponse = sendRequest("GET", "/networks/six", "");
         host.docker.run("network", "rm", "six");
 
-        assertThat(made).contains(" 201 ", "a is ignored", "b is ignored").doesNotContain("enable_ipv6");
-        assertThat(shown).contains("\"EnableIPv6\":true", "::/64");
+        assertThat(createResponse).contains(" 201 ", "a is ignored", "b is ignored").doesNotContain("enable_ipv6");
+        assertThat(inspectResponse).contains("\"EnableIPv6\":true", "::/64");
     }
 
     @Test
@@ -146,7 +146,7 @@ class SdkCallsTest extends SharedEngineFixture {
 
     @Test
     void aKilledContainerHasEndedBeforeTheResponse() throws Exception {
-        for (int round = 0; round < OFTEN; round++) {
+        for (int round = 0; round < REPETITIONS; round++) {
             startContainer("sleep 99");
             assertThat(sendRequest("POST", "/containers/%s/kill".formatted(NAME), "")).contains(" 204 ");
             assertThat(json(sendRequest("GET", "/containers/%s/json".formatted(NAME), ""))
@@ -202,17 +202,17 @@ class SdkCallsTest extends SharedEngineFixture {
     void anEmptyEntrypointClearsTheImagesEntrypointAndKeepsItsCommand() throws Exception {
         startContainer("true");
         host.docker.run("commit", "-c", "ENTRYPOINT [\"echo\"]", "-c", "CMD [\"echo\", \"hi\"]", NAME, "entered");
-        for (var each :
+        for (var testCase :
                 Map.of("[]", "hi\n", "null", "echo hi\n", "\"echo\"", "\n").entrySet()) {
             sendRequest("DELETE", "/containers/%s?force=1".formatted(NAME), "");
             sendRequest(
                     "POST",
                     "/containers/create?name=" + NAME,
-                    "{\"Image\":\"entered\",\"Entrypoint\":%s}".formatted(each.getKey()));
+                    "{\"Image\":\"entered\",\"Entrypoint\":%s}".formatted(testCase.getKey()));
 
             assertThat(host.docker.run("start", "-a", NAME).out())
-                    .as(each.getKey())
-                    .isEqualTo(each.getValue());
+                    .as(testCase.getKey())
+                    .isEqualTo(testCase.getValue());
         }
         host.docker.run("rmi", "-f", "entered");
     }
@@ -235,7 +235,7 @@ class SdkCallsTest extends SharedEngineFixture {
     void aShortExecsOutputIsSentInTheRequestedFormat() throws Exception {
         startContainer("sleep 99");
         for (String reads : new String[] {"false", "true"}) {
-            for (int round = 0; round < OFTEN; round++) {
+            for (int round = 0; round < REPETITIONS; round++) {
                 String id = json(sendRequest(
                                 "POST",
                                 "/containers/%s/exec".formatted(NAME),

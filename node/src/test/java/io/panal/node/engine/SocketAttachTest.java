@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Timeout;
 class SocketAttachTest extends SharedEngineFixture {
     /// Reads until `expected`, with one character for each byte.
     private static String readUntil(SocketChannel channel, String expected) throws IOException {
-        var heard = new StringBuilder();
+        var received = new StringBuilder();
         ByteBuffer piece = ByteBuffer.allocate(4096);
-        while (!heard.toString().contains(expected) && channel.read(piece.clear()) >= 0) {
-            heard.append(new String(piece.array(), 0, piece.position(), ISO_8859_1));
+        while (!received.toString().contains(expected) && channel.read(piece.clear()) >= 0) {
+            received.append(new String(piece.array(), 0, piece.position(), ISO_8859_1));
         }
-        return heard.toString();
+        return received.toString();
     }
 
     private static void write(SocketChannel channel, String text) throws IOException {

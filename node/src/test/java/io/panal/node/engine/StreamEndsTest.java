@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// How the streams of containers begin and end. `StreamsIT` checks that they carry every byte.
 @Timeout(60)
 class StreamEndsTest extends SharedEngineFixture {
-    private static final String ALL = "/attach?stream=1&stdin=1&stdout=1&stderr=1";
+    private static final String ATTACH_ALL_STREAMS = "/attach?stream=1&stdin=1&stdout=1&stderr=1";
 
     /// Opens an upgraded stream, and reads the head of its answer.
     private static SocketChannel upgrade(String path, String body) throws IOException {
@@ -89,7 +89,7 @@ class StreamEndsTest extends SharedEngineFixture {
     @Test
     void removingAContainerThatNeverStartedDetachesItsClients() throws Exception {
         host.docker.run("create", "-i", "--name", "unused", "busybox", "cat");
-        SocketChannel client = upgrade("/containers/unused" + ALL, "");
+        SocketChannel client = upgrade("/containers/unused" + ATTACH_ALL_STREAMS, "");
 
         host.docker.run("rm", "unused");
 
@@ -160,7 +160,7 @@ class StreamEndsTest extends SharedEngineFixture {
         host.docker.run("run", "-d", "--name", "shell", "busybox");
         String command = "{\"Cmd\":[\"sh\",\"-c\",\"wc -c >/count\"],\"AttachStdin\":true}";
 
-        for (SocketChannel client : List.of(upgrade("/containers/fed" + ALL, ""), exec("shell", command, "{}"))) {
+        for (SocketChannel client : List.of(upgrade("/containers/fed" + ATTACH_ALL_STREAMS, ""), exec("shell", command, "{}"))) {
             try (client) {
                 // More than the daemon reads ahead, so that the rest waits in the socket.
                 // A blocking write would sleep until three quarters of the socket's buffer are free.
@@ -182,7 +182,7 @@ class StreamEndsTest extends SharedEngineFixture {
     void theExitStatusOfARunIsSentAfterItsOutput() throws Exception {
         // More than a socket holds, and less than the daemon does.
         host.docker.run("create", "--name", "brief", "busybox", "head", "-c", "900000", "/dev/zero");
-        SocketChannel client = upgrade("/containers/brief" + ALL, "");
+        SocketChannel client = upgrade("/containers/brief" + ATTACH_ALL_STREAMS, "");
         SocketChannel wait = send(
                 "POST /containers/brief/wait?condition=next-exit HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n\r\n",
                 " 200 ");
@@ -205,8 +205,8 @@ class StreamEndsTest extends SharedEngineFixture {
         host.docker.run("run", "-d", "--name", "silent", "busybox");
         host.docker.run("create", "--name", "never", "busybox");
         List<SocketChannel> clients = List.of(
-                upgrade("/containers/silent" + ALL, ""),
-                upgrade("/containers/never" + ALL, ""),
+                upgrade("/containers/silent" + ATTACH_ALL_STREAMS, ""),
+                upgrade("/containers/never" + ATTACH_ALL_STREAMS, ""),
                 exec("silent", "{\"Cmd\":[\"sleep\",\"1000\"]}", "{}"));
         assertThat(threadsOfClients(directory)).hasSizeGreaterThanOrEqualTo(clients.size());
 

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(300)
 class VolumeBackupsTest extends SharedEngineFixture {
     private static final String RESTIC = System.getenv().getOrDefault("PANAL_TEST_RESTIC", "restic");
-    private static final String DESCRIBE = """
+    private static final String DESCRIBE_FILES_SCRIPT = """
             find . -printf '%p %y %m %U:%G %n %l %T@\\n' | sort; cksum file holes
             python3 -c 'import os; print(os.getxattr("file", "user.a"))'""";
 
@@ -53,13 +53,13 @@ class VolumeBackupsTest extends SharedEngineFixture {
     }
 
     /// In base 64.
-    private static String repositorySecret(String place, String password) {
+    private static String repositorySecret(String location, String password) {
         return Base64.getEncoder().encodeToString("""
                 RESTIC_REPOSITORY=%s
                 RESTIC_PASSWORD=%s
                 AWS_ACCESS_KEY_ID=a
                 AWS_SECRET_ACCESS_KEY=b
-                """.formatted(place, password).getBytes(StandardCharsets.UTF_8));
+                """.formatted(location, password).getBytes(StandardCharsets.UTF_8));
     }
 
     private static Restic.Setup resticSetup(String program, int silentSeconds) {
@@ -93,21 +93,21 @@ class VolumeBackupsTest extends SharedEngineFixture {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(shell.waitFor()).as(said).isZero();
-        return said;
+        String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(shell.waitFor()).as(output).isZero();
+        return output;
     }
 
     private static BackupResult backUp(Path data, VolumeSettings settings) throws Exception {
         return backUp(backups, data, repository, settings);
     }
 
-    private static BackupResult backUp(VolumeBackups by, Path data, String to, VolumeSettings settings) throws Exception {
-        return by.backUp(
+    private static BackupResult backUp(VolumeBackups volumeBackups, Path data, String repositorySecret, VolumeSettings settings) throws Exception {
+        return volumeBackups.backUp(
                         List.of(new VolumeBackups.Part(
                                 data,
                                 settings,
-                                new VolumeOrder.Backup("run", to, "ours", settings.keep(), 0, List.of(), false))),
+                                new VolumeOrder.Backup("run", repositorySecret, "ours", settings.keep(), 0, List.of(), false))),
                         () -> true)
                 .getFirst();
     }
@@ -116,9 +116,9 @@ class VolumeBackupsTest extends SharedEngineFixture {
         return restore(backups, volume, snapshots(volume).getLast().id());
     }
 
-    private static Path restore(VolumeBackups by, String volume, String snapshot) throws Exception {
+    private static Path restore(VolumeBackups volumeBackups, String volume, String snapshot) throws Exception {
         Path staging = Files.createTempDirectory(host.directory, "staging");
-        by.restores(_ -> {
+        volumeBackups.restores(_ -> {
                     throw new IOException("no trial");
                 })
                 .restore(
@@ -171,7 +171,7 @@ class VolumeBackupsTest extends SharedEngineFixture {
         assertThat(isPaused("busy")).isFalse();
         host.docker.run("rm", "-f", "busy");
         Path copy = restoreLatest("busy");
-        assertThat(runShell(copy.resolve("m"), DESCRIBE)).isEqualTo(runShell(data.resolve("m"), DESCRIBE));
+        assertThat(runShell(copy.resolve("m"), DESCRIBE_FILES_SCRIPT)).isEqualTo(runShell(data.resolve("m"), DESCRIBE_FILES_SCRIPT));
         assertThat(runShell(copy, "stat -c '%a %u:%g' .; du -m m/holes")).matches("750 70:71\n[01]\t.*\n");
         assertThat(Files.readAllLines(copy.resolve("n/a")).size()
                         - Files.readAllLines(copy.resolve("n/z")).size())
@@ -394,14 +394,14 @@ class VolumeBackupsTest extends SharedEngineFixture {
                         .split(" "));
         var commands = new FutureTask<>(() -> {
             host.awaitOutput("(unhealthy)", "ps", "--filter", "name=sick");
-            var said = new StringBuilder();
+            var output = new StringBuilder();
             for (String word : List.of("a", "b", "c")) {
                 while (!isPaused("sick")) {
                     LockSupport.parkNanos(10_000_000);
                 }
-                said.append(host.docker.run("exec", "sick", "echo", word).out().strip());
+                output.append(host.docker.run("exec", "sick", "echo", word).out().strip());
             }
-            return said.toString();
+            return output.toString();
         });
         Thread.ofVirtual().start(commands);
 

@@ -50,16 +50,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @RequiresRoot
 class SharedImagesTest {
     /// No node answers at this address.
-    private static final String NAME = "127.0.0.1:1/app";
+    private static final String UNREACHABLE_IMAGE = "127.0.0.1:1/app";
 
     @TempDir
     Path folder;
 
-    private final SharingCluster town = new SharingCluster();
+    private final SharingCluster cluster = new SharingCluster();
 
     @AfterEach
     void tearDown() throws IOException {
-        town.close();
+        cluster.close();
     }
 
     private static List<Future<String>> ensureImageConcurrently(List<SharingCluster.Member> members, String image) {
@@ -86,25 +86,25 @@ class SharedImagesTest {
 
     @Test
     void anImageThatWasBuiltOnOneNodeRunsOnTheOthers() throws Exception {
-        SharingCluster.Member builder = town.join("builder");
-        List<SharingCluster.Member> others = List.of(town.join("one"), town.join("two"));
-        StoredImage image = builder.build(NAME);
-        String pinned = NAME + ":latest@" + image.digest();
-        town.assignImage(pinned);
+        SharingCluster.Member builder = cluster.join("builder");
+        List<SharingCluster.Member> others = List.of(cluster.join("one"), cluster.join("two"));
+        StoredImage image = builder.build(UNREACHABLE_IMAGE);
+        String pinned = UNREACHABLE_IMAGE + ":latest@" + image.digest();
+        cluster.assignImage(pinned);
 
         for (Future<String> one : ensureImageConcurrently(others, pinned)) {
-            assertThat(one.get()).isEqualTo(NAME + "@" + image.digest());
+            assertThat(one.get()).isEqualTo(UNREACHABLE_IMAGE + "@" + image.digest());
         }
         for (SharingCluster.Member member : others) {
-            assertImageComplete(member, image, NAME + "@" + image.digest());
+            assertImageComplete(member, image, UNREACHABLE_IMAGE + "@" + image.digest());
         }
-        assertThat(builder.images.ensure(new TaskImage(pinned, "", ""))).isEqualTo(NAME + "@" + image.digest());
+        assertThat(builder.images.ensure(new TaskImage(pinned, "", ""))).isEqualTo(UNREACHABLE_IMAGE + "@" + image.digest());
     }
 
     @Test
     void aTaskFindsAnImageOfItsNodeByItsId() throws Exception {
-        SharingCluster.Member builder = town.join("builder");
-        StoredImage image = builder.build(NAME);
+        SharingCluster.Member builder = cluster.join("builder");
+        StoredImage image = builder.build(UNREACHABLE_IMAGE);
 
         assertThat(builder.images.ensure(new TaskImage(image.configuration().id(), "", "")))
                 .isIn(image.names());
@@ -112,40 +112,40 @@ class SharedImagesTest {
 
     @Test
     void aBareTagResolvesToTheManagersImageUnlessAnotherCameFromARegistry() throws Exception {
-        SharingCluster.Member manager = town.join("manager");
-        SharingCluster.Member worker = town.join("worker");
+        SharingCluster.Member manager = cluster.join("manager");
+        SharingCluster.Member worker = cluster.join("worker");
         String name;
         try (RegistryServer registry = startRegistry()) {
             name = "127.0.0.1:" + registry.address().getPort() + "/app";
             buildAndPush(worker, name);
         }
         var pulled = new TaskImage(name, "", manager.build(name, 5, 1).digest());
-        town.assignImage(pulled);
+        cluster.assignImage(pulled);
         assertThat(worker.images.ensure(pulled)).isEqualTo(name + ":latest");
 
         for (int build = 6; build <= 7; build++) {
-            StoredImage image = manager.build(NAME, build, 1);
-            var desired = new TaskImage(NAME, "", image.digest());
-            town.assignImage(desired);
+            StoredImage image = manager.build(UNREACHABLE_IMAGE, build, 1);
+            var desired = new TaskImage(UNREACHABLE_IMAGE, "", image.digest());
+            cluster.assignImage(desired);
 
             assertImageComplete(worker, image, worker.images.ensure(desired));
-            assertThat(manager.images.ensure(desired)).isEqualTo(NAME + ":latest");
+            assertThat(manager.images.ensure(desired)).isEqualTo(UNREACHABLE_IMAGE + ":latest");
             // The next build meets another image under its tag.
-            worker.build(NAME, 8, 1);
+            worker.build(UNREACHABLE_IMAGE, 8, 1);
         }
     }
 
     @Test
     void aNodeWithoutAPermitCannotDownloadPieces() throws Exception {
-        SharingCluster.Member builder = town.join("builder");
-        StoredImage image = builder.build(NAME);
+        SharingCluster.Member builder = cluster.join("builder");
+        StoredImage image = builder.build(UNREACHABLE_IMAGE);
         var lender = new LeaderImageMessage.Lender(new Id<>("builder"), "127.0.0.1", builder.port);
 
         assertThatThrownBy(() -> PieceDownload.open(
-                        town.identity("curious"), lender, new SharingProtocol.Request(image.digest(), 0)))
+                        cluster.identity("curious"), lender, new SharingProtocol.Request(image.digest(), 0)))
                 .hasMessageContaining("the leader has not allowed node curious");
-        SharingCluster.Member curious = town.join("curious");
-        assertThatThrownBy(() -> curious.images.ensure(new TaskImage(NAME + "@" + image.digest(), "", "")))
+        SharingCluster.Member curious = cluster.join("curious");
+        assertThatThrownBy(() -> curious.images.ensure(new TaskImage(UNREACHABLE_IMAGE + "@" + image.digest(), "", "")))
                 .hasMessageContaining("No such image");
     }
 
@@ -153,11 +153,11 @@ class SharedImagesTest {
     @ParameterizedTest
     @ValueSource(ints = {20, 600})
     void idleConnectionsFromItsOwnAddressDoNotCutANodeOff(int count) throws Exception {
-        SharingCluster.Member builder = town.join("builder");
-        SharingCluster.Member wanting = town.join("wanting");
-        StoredImage image = builder.build(NAME);
-        String pinned = NAME + "@" + image.digest();
-        town.assignImage(pinned);
+        SharingCluster.Member builder = cluster.join("builder");
+        SharingCluster.Member wanting = cluster.join("wanting");
+        StoredImage image = builder.build(UNREACHABLE_IMAGE);
+        String pinned = UNREACHABLE_IMAGE + "@" + image.digest();
+        cluster.assignImage(pinned);
         List<Socket> idle = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {
@@ -189,9 +189,9 @@ class SharedImagesTest {
     void lowerLayersAreUnpackedDuringThePullButACorruptLayerIsNot() throws Exception {
         try (RegistryServer registry = startRegistry()) {
             String name = "127.0.0.1:%d/app".formatted(registry.address().getPort());
-            SharingCluster.Member builder = town.join("builder");
+            SharingCluster.Member builder = cluster.join("builder");
             List<ImageLayer> layers = builder.store.layers(buildAndPush(builder, name));
-            SharingCluster.Member wanting = town.join("wanting");
+            SharingCluster.Member wanting = cluster.join("wanting");
             var order = new Puller.Order(Reference.parse(name), RegistryCredentials.anonymous());
             var origin = new DelayedLayerOrigin(wanting.local.registry(order), layers.getLast(), bytes -> {
                 while (wanting.countUnpackedFiles() < layers.size() - 1) {
@@ -214,12 +214,12 @@ class SharedImagesTest {
     void aPullKeepsTheLayersThatItSharesWithAnImageThatIsRemovedMeanwhile() throws Exception {
         try (RegistryServer registry = startRegistry()) {
             String name = "127.0.0.1:%d/app".formatted(registry.address().getPort());
-            SharingCluster.Member builder = town.join("builder");
+            SharingCluster.Member builder = cluster.join("builder");
             List<ImageLayer> layers = builder.store.layers(buildAndPush(builder, name));
             Reference base = Reference.parse(name + ":base");
             StoredImage lower = builder.build("base", 0, layers.size() - 1);
             var _ = builder.local.push(base, lower, RegistryCredentials.anonymous(), _ -> {});
-            SharingCluster.Member wanting = town.join("wanting");
+            SharingCluster.Member wanting = cluster.join("wanting");
             var _ = wanting.images.ensure(new TaskImage(base.storeName(), "", ""));
             var order = new Puller.Order(Reference.parse(name), RegistryCredentials.anonymous());
             var found = new CountDownLatch(layers.size() - 1);
@@ -280,8 +280,8 @@ class SharedImagesTest {
     void missingPiecesAreFetchedFromTheRegistry() throws Exception {
         try (RegistryServer registry = startRegistry()) {
             String name = "127.0.0.1:%d/app".formatted(registry.address().getPort());
-            SharingCluster.Member bad = town.join("bad");
-            SharingCluster.Member wanting = town.join("wanting");
+            SharingCluster.Member bad = cluster.join("bad");
+            SharingCluster.Member wanting = cluster.join("wanting");
             StoredImage image = buildAndPush(bad, name);
             List<ImageLayer> layers = bad.store.layers(image);
             try (FileChannel file = FileChannel.open(bad.blobFile(layers.get(0).digest()), StandardOpenOption.WRITE)) {
@@ -292,12 +292,12 @@ class SharedImagesTest {
             }
             Files.delete(bad.blobFile(layers.get(2).digest()));
             String pinned = name + "@" + image.digest();
-            town.assignImage(pinned);
+            cluster.assignImage(pinned);
 
             assertThat(wanting.images.ensure(new TaskImage(pinned, "", ""))).isEqualTo(pinned);
 
             assertImageComplete(wanting, image, pinned);
-            assertThat(layers).allMatch(layer -> town.registryFetchCount(layer.digest()) == 1);
+            assertThat(layers).allMatch(layer -> cluster.registryFetchCount(layer.digest()) == 1);
         }
     }
 
@@ -305,20 +305,20 @@ class SharedImagesTest {
     void aPullFromTheRegistryIsSharedToo() throws Exception {
         try (RegistryServer registry = startRegistry()) {
             String name = "127.0.0.1:%d/app".formatted(registry.address().getPort());
-            List<SharingCluster.Member> members = List.of(town.join("one"), town.join("two"), town.join("three"));
-            SharingCluster.Member builder = town.join("builder");
+            List<SharingCluster.Member> members = List.of(cluster.join("one"), cluster.join("two"), cluster.join("three"));
+            SharingCluster.Member builder = cluster.join("builder");
             StoredImage image = buildAndPush(builder, name);
             List<ImageLayer> layers = builder.store.layers(image);
             builder.removeAllImages();
             String pinned = name + "@" + image.digest();
-            town.assignImage(pinned);
+            cluster.assignImage(pinned);
 
             for (Future<String> one : ensureImageConcurrently(members, pinned)) {
                 assertThat(one.get()).isEqualTo(pinned);
             }
 
             for (ImageLayer layer : layers) {
-                assertThat(town.registryFetchCount(layer.digest())).isBetween(1L, 2L);
+                assertThat(cluster.registryFetchCount(layer.digest())).isBetween(1L, 2L);
             }
         }
     }

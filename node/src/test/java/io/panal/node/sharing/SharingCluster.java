@@ -71,8 +71,8 @@ final class SharingCluster implements AutoCloseable {
     private static final int LAYERS = 3;
     private static final Id<Revision> REVISION = new Id<>("revision");
 
-    final List<SharingEffect> told = new CopyOnWriteArrayList<>();
-    private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
+    final List<SharingEffect> deliveredEffects = new CopyOnWriteArrayList<>();
+    private final CertificateAuthority ca = CertificateAuthority.create(Instant.now());
     private final Map<String, Member> members = new ConcurrentHashMap<>();
     private volatile View view = View.EMPTY;
     private final ActorLoop<SharingEvent, SharingEffect> leader = new ActorLoop<SharingEvent, SharingEffect>(
@@ -82,7 +82,7 @@ final class SharingCluster implements AutoCloseable {
             .start();
 
     private void deliver(SharingEffect effect) {
-        told.add(effect);
+        deliveredEffects.add(effect);
         members.get(effect.node().value()).sharing.onLeaderMessage(effect.message());
     }
 
@@ -96,13 +96,13 @@ final class SharingCluster implements AutoCloseable {
 
     private Identity identity(String id, NodeRole role) throws IOException {
         KeyPair key = SigningRequest.newKey();
-        var certificate = authority.issue(
+        var certificate = ca.issue(
                 SigningRequest.parse(SigningRequest.createPem(key)).orElseThrow(),
                 new NodeName(id, role, "town"),
                 Instant.now(),
                 CertificateAuthority.NODE_VALIDITY);
         return new Identity(
-                Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), authority.certificateText()));
+                Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), ca.certificateText()));
     }
 
     /// Makes all members run the image.
@@ -170,7 +170,7 @@ final class SharingCluster implements AutoCloseable {
         put(new Change.Put(Node.create(new Id<>(id), Node.Role.valueOf(role.name()), "127.0.0.1")));
         member.sharing.onSwarmEntered(identity(id, role), word -> {
             if (word instanceof NodeImageMessage.Seeks seeks) {
-                member.sought.add(seeks.piece() + " " + seeks.request());
+                member.pieceRequests.add(seeks.piece() + " " + seeks.request());
             }
             if (word instanceof NodeImageMessage.Lends lends) {
                 member.port = lends.port();
@@ -183,10 +183,10 @@ final class SharingCluster implements AutoCloseable {
 
     /// How often the leader has let a node fetch a piece from the registry.
     long registryFetchCount(String piece) {
-        return told.stream()
+        return deliveredEffects.stream()
                 .filter(effect -> effect.message() instanceof LeaderImageMessage.Source source
                         && source.lender().isEmpty()
-                        && members.get(effect.node().value()).sought.contains(piece + " " + source.request()))
+                        && members.get(effect.node().value()).pieceRequests.contains(piece + " " + source.request()))
                 .count();
     }
 
@@ -197,7 +197,7 @@ final class SharingCluster implements AutoCloseable {
         final LocalImages local;
         final TaskImages images;
         final SwarmRegistry registry;
-        final List<String> sought = new CopyOnWriteArrayList<>();
+        final List<String> pieceRequests = new CopyOnWriteArrayList<>();
         /// The port for other nodes.
         volatile int port;
 

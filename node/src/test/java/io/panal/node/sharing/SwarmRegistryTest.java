@@ -40,18 +40,18 @@ import org.junit.jupiter.api.Timeout;
 @RequiresRoot
 class SwarmRegistryTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    private static final Optional<Id<Node>> KEEPER = Optional.of(new Id<>("keeper"));
+    private static final Optional<Id<Node>> REGISTRY_NODE = Optional.of(new Id<>("keeper"));
 
-    private final SharingCluster town = new SharingCluster();
+    private final SharingCluster cluster = new SharingCluster();
 
     @AfterEach
     void tearDown() throws IOException {
-        town.close();
+        cluster.close();
     }
 
     private static void awaitOpen(SharingCluster.Member member) throws InterruptedException {
-        assertThat(member.registry.await(now -> now.keeper().equals(KEEPER), TIMEOUT))
-                .isEqualTo(new SwarmRegistry.Status(KEEPER, "", true));
+        assertThat(member.registry.await(now -> now.keeper().equals(REGISTRY_NODE), TIMEOUT))
+                .isEqualTo(new SwarmRegistry.Status(REGISTRY_NODE, "", true));
     }
 
     private static String imageName(SharingCluster.Member member) {
@@ -82,10 +82,10 @@ class SwarmRegistryTest {
 
     @Test
     void managersPushAndAllNodesPull() throws Exception {
-        SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
-        SharingCluster.Member pushing = town.join("pushing", NodeRole.MANAGER);
-        SharingCluster.Member pulling = town.join("pulling");
-        town.setRegistryNode("keeper");
+        SharingCluster.Member keeper = cluster.join("keeper", NodeRole.MANAGER);
+        SharingCluster.Member pushing = cluster.join("pushing", NodeRole.MANAGER);
+        SharingCluster.Member pulling = cluster.join("pulling");
+        cluster.setRegistryNode("keeper");
         for (SharingCluster.Member member : new SharingCluster.Member[] {keeper, pushing, pulling}) {
             awaitOpen(member);
         }
@@ -102,7 +102,7 @@ class SwarmRegistryTest {
             assertThat(sendRegistryRequest(member, "DELETE", "app/manifests/latest").body()).contains("`docker push` on a manager");
         }
         assertThatThrownBy(() -> push(pulling)).hasMessageContaining("workers can only read");
-        town.demote("pushing");
+        cluster.demote("pushing");
         assertThatThrownBy(() -> push(pushing))
                 .as("its certificate still says manager")
                 .hasMessageContaining("no manager");
@@ -110,8 +110,8 @@ class SwarmRegistryTest {
 
     @Test
     void pushedImagesStayWhenTheHostsImagesAreRemoved() throws Exception {
-        SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
-        town.setRegistryNode("keeper");
+        SharingCluster.Member keeper = cluster.join("keeper", NodeRole.MANAGER);
+        cluster.setRegistryNode("keeper");
         awaitOpen(keeper);
         StoredImage image = push(keeper);
         ImageLayer layer = keeper.store.layers(image).getFirst();
@@ -122,7 +122,7 @@ class SwarmRegistryTest {
 
         assertThat(keeper.registry.clear()).isFalse();
 
-        town.setRegistryNode("");
+        cluster.setRegistryNode("");
         assertThat(keeper.registry.await(now -> now.keeper().isEmpty(), TIMEOUT).keeper())
                 .isEmpty();
         assertThat(keeper.registry.clear()).isTrue();
@@ -131,9 +131,9 @@ class SwarmRegistryTest {
 
     @Test
     void clientsGetAnErrorWhenTheRegistrysNodeIsDown() throws Exception {
-        SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
-        SharingCluster.Member other = town.join("other");
-        town.setRegistryNode("keeper");
+        SharingCluster.Member keeper = cluster.join("keeper", NodeRole.MANAGER);
+        SharingCluster.Member other = cluster.join("other");
+        cluster.setRegistryNode("keeper");
         awaitOpen(keeper);
         awaitOpen(other);
         assertThat(sendRegistryRequest(other, "GET", "").statusCode()).isEqualTo(200);
@@ -147,12 +147,12 @@ class SwarmRegistryTest {
 
     @Test
     void onlyNodesThatTheLeaderPermitsReachTheRegistry() throws Exception {
-        SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
-        town.setRegistryNode("keeper");
+        SharingCluster.Member keeper = cluster.join("keeper", NodeRole.MANAGER);
+        cluster.setRegistryNode("keeper");
         awaitOpen(keeper);
 
         assertThatThrownBy(() -> PieceDownload.connect(
-                        town.identity("curious"),
+                        cluster.identity("curious"),
                         new LeaderImageMessage.Lender(new Id<>("keeper"), "127.0.0.1", keeper.port),
                         ImageDistribution.REGISTRY))
                 .hasMessageContaining("the leader has not allowed node curious");
@@ -160,14 +160,14 @@ class SwarmRegistryTest {
 
     @Test
     void aPortInUseIsReportedAndOpenedOnceItIsFree() throws Exception {
-        SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
+        SharingCluster.Member keeper = cluster.join("keeper", NodeRole.MANAGER);
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             int port = other.getLocalPort();
             SharedImages sharing = SharedImages.none();
             try (SwarmRegistry registry =
                     new SwarmRegistry(sharing, keeper.containers, keeper.directory.resolve("second"), port)) {
-                registry.onKeeperChanged(KEEPER, false);
-                assertThat(registry.await(now -> now.keeper().equals(KEEPER), TIMEOUT)
+                registry.onKeeperChanged(REGISTRY_NODE, false);
+                assertThat(registry.await(now -> now.keeper().equals(REGISTRY_NODE), TIMEOUT)
                                 .problem())
                         .isEqualTo("port %d is already in use on this node by java (process %d)"
                                 .formatted(port, ProcessHandle.current().pid()));
@@ -209,9 +209,9 @@ class SwarmRegistryTest {
 
     @Test
     void onlyImagesThatNoServiceRollbackOrUserNeedsAreCollected() throws Exception {
-        SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
-        SharingCluster.Member worker = town.join("worker");
-        town.setRegistryNode("keeper");
+        SharingCluster.Member keeper = cluster.join("keeper", NodeRole.MANAGER);
+        SharingCluster.Member worker = cluster.join("worker");
+        cluster.setRegistryNode("keeper");
         awaitOpen(keeper);
         awaitOpen(worker);
         List<String> digests = new ArrayList<>();
@@ -225,7 +225,7 @@ class SwarmRegistryTest {
         worker.store.tag(imageName(worker) + "@" + digests.get(1), "docker.io/library/mine:latest");
         var _ = worker.local.pull(
                 Reference.parse(imageName(worker) + "@" + digests.get(2)), RegistryCredentials.anonymous(), _ -> {});
-        town.deploy("app@" + digests.get(3), "app:1@" + digests.get(4));
+        cluster.deploy("app@" + digests.get(3), "app:1@" + digests.get(4));
         var events = new EventFeed();
 
         try (var _ = worker.store.beginImport()) {
@@ -250,7 +250,7 @@ class SwarmRegistryTest {
         assertThat(events.count()).isEqualTo(2 + 3);
 
         worker.sharing.close();
-        town.deploy("other:1", "other:2");
+        cluster.deploy("other:1", "other:2");
         collectAll(worker, events);
         assertThat(worker.store.list()).as("without a leader").hasSize(4);
     }

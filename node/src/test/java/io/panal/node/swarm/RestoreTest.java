@@ -54,18 +54,18 @@ class RestoreTest {
     @Test
     void requestsForTheSwarmWaitUntilTheNodeIsRestored() throws Exception {
         try (SwarmNode node = node()) {
-            var asked = new FutureTask<>(node::standing);
-            Thread asker = Thread.ofPlatform().start(asked);
+            var request = new FutureTask<>(node::standing);
+            Thread requestThread = Thread.ofPlatform().start(request);
             Instant deadline = Instant.now().plus(Duration.ofSeconds(20));
-            while (asker.getState() != Thread.State.TIMED_WAITING
+            while (requestThread.getState() != Thread.State.TIMED_WAITING
                     && Instant.now().isBefore(deadline)) {
                 Thread.onSpinWait();
             }
-            assertThat(asked.isDone()).isFalse();
+            assertThat(request.isDone()).isFalse();
 
             node.restore();
 
-            assertThat(asked.get(20, TimeUnit.SECONDS)).isInstanceOf(SwarmStanding.Outside.class);
+            assertThat(request.get(20, TimeUnit.SECONDS)).isInstanceOf(SwarmStanding.Outside.class);
         }
     }
 

@@ -51,12 +51,12 @@ class UsageHistoryTest {
     void aFullHistoryEvictsStoppedServices() {
         history.add(1, HOST, Map.of(WEB, new Amount(1, 10)));
         Map<Owner, Amount> many = new HashMap<>();
-        for (int i = 0; i < UsageHistory.MOST_SERVICES; i++) {
+        for (int i = 0; i < UsageHistory.SERVICES_MAX; i++) {
             many.put(new Owner("s" + i, ""), new Amount(1, 1));
         }
         history.add(2, HOST, many);
 
-        assertThat(history.report(Selector.HOST, 2).services()).hasSize(UsageHistory.MOST_SERVICES);
+        assertThat(history.report(Selector.HOST, 2).services()).hasSize(UsageHistory.SERVICES_MAX);
         assertThat(history.report(new Selector("web", ""), 2).memory()).startsWith(0L, 0L);
     }
 
@@ -66,12 +66,12 @@ class UsageHistoryTest {
                 .map(id -> Node.create(new Id<>(id), Node.Role.WORKER, "10.0.0.1"))
                 .toList();
         history.add(1, HOST, Map.of(WEB, new Amount(1, 10), DB, new Amount(2, 20)));
-        var sum = new UsageAggregator(nodes, Set.of("web"));
-        sum.add(nodes.get(0), history.report(Selector.HOST, 1));
-        sum.add(nodes.get(1), history.report(Selector.HOST, 1));
-        sum.markMissing(nodes.get(3), "this node does not know streams of kind usage");
+        var aggregate = new UsageAggregator(nodes, Set.of("web"));
+        aggregate.add(nodes.get(0), history.report(Selector.HOST, 1));
+        aggregate.add(nodes.get(1), history.report(Selector.HOST, 1));
+        aggregate.markMissing(nodes.get(3), "this node does not know streams of kind usage");
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        sum.writeTo(json);
+        aggregate.writeTo(json);
 
         assertThat(json.get("Cpu").toString()).endsWith("null,1.0]");
         assertThat(json.get("Services").propertyNames()).containsExactly("web");

@@ -15,54 +15,54 @@ class PrioritySemaphoreTest {
 
     @Test
     void startsTakePrecedenceOverEarlierCreations() throws Exception {
-        PrioritySemaphore room = new PrioritySemaphore(1);
-        room.acquire();
+        PrioritySemaphore limit = new PrioritySemaphore(1);
+        limit.acquire();
         List<String> order = Collections.synchronizedList(new ArrayList<>());
         List<Thread> waiting = new ArrayList<>();
-        for (int each = 0; each < 3; each++) {
+        for (int i = 0; i < 3; i++) {
             waiting.add(startBlockedThread(() -> {
-                room.acquire();
+                limit.acquire();
                 order.add("creation");
-                room.release();
+                limit.release();
             }));
         }
         waiting.add(startBlockedThread(() -> {
-            room.acquireWithPriority();
+            limit.acquireWithPriority();
             order.add("start");
-            room.release();
+            limit.release();
         }));
-        room.release();
-        for (Thread each : waiting) {
-            each.join(TIMEOUT);
+        limit.release();
+        for (Thread thread : waiting) {
+            thread.join(TIMEOUT);
         }
         assertThat(order).containsExactly("start", "creation", "creation", "creation");
     }
 
     @Test
     void theLimitIsKeptAndAllThreadsRun() throws Exception {
-        PrioritySemaphore room = new PrioritySemaphore(3);
+        PrioritySemaphore limit = new PrioritySemaphore(3);
         AtomicInteger inside = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         AtomicInteger done = new AtomicInteger();
         List<Thread> all = new ArrayList<>();
-        for (int each = 0; each < 200; each++) {
-            boolean first = each % 2 == 0;
+        for (int i = 0; i < 200; i++) {
+            boolean first = i % 2 == 0;
             all.add(Thread.ofVirtual()
                     .start(() -> runUntilInterrupted(() -> {
                         if (first) {
-                            room.acquireWithPriority();
+                            limit.acquireWithPriority();
                         } else {
-                            room.acquire();
+                            limit.acquire();
                         }
                         most.accumulateAndGet(inside.incrementAndGet(), Math::max);
                         Thread.yield();
                         inside.decrementAndGet();
-                        room.release();
+                        limit.release();
                         done.incrementAndGet();
                     })));
         }
-        for (Thread each : all) {
-            each.join(TIMEOUT);
+        for (Thread thread : all) {
+            thread.join(TIMEOUT);
         }
         assertThat(done).hasValue(200);
         assertThat(most.get()).isBetween(1, 3);
@@ -93,17 +93,17 @@ class PrioritySemaphoreTest {
         void run() throws InterruptedException;
     }
 
-    private static void runUntilInterrupted(InterruptibleAction piece) {
+    private static void runUntilInterrupted(InterruptibleAction action) {
         try {
-            piece.run();
+            action.run();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
     /// Waits until a thread is waiting.
-    private static Thread startBlockedThread(InterruptibleAction piece) throws InterruptedException {
-        Thread thread = Thread.ofPlatform().daemon().start(() -> runUntilInterrupted(piece));
+    private static Thread startBlockedThread(InterruptibleAction action) throws InterruptedException {
+        Thread thread = Thread.ofPlatform().daemon().start(() -> runUntilInterrupted(action));
         Instant deadline = Instant.now().plus(TIMEOUT);
         while (thread.getState() != Thread.State.WAITING) {
             assertThat(Instant.now()).isBefore(deadline);

@@ -57,7 +57,7 @@ class SerialExecutorTest {
     void waitingForDroppedWorkFails() throws Exception {
         SerialExecutor work = new SerialExecutor("test");
         CountDownLatch begun = new CountDownLatch(1);
-        CountDownLatch told = new CountDownLatch(1);
+        CountDownLatch waiterFinished = new CountDownLatch(1);
         AtomicReference<Throwable> refusal = new AtomicReference<>();
         work.execute(() -> {
             begun.countDown();
@@ -76,11 +76,11 @@ class SerialExecutorTest {
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
-            told.countDown();
+            waiterFinished.countDown();
         });
 
         work.close();
-        told.await();
+        waiterFinished.await();
 
         assertThat(refusal.get()).hasMessage("this node is shutting down");
         assertThatThrownBy(() -> work.call(() -> done.add("late"))).hasMessage("this node is shutting down");

@@ -20,10 +20,10 @@ import java.util.function.Predicate;
 final class Challenge {
     private static final String REGISTRY = "127.0.0.1:5000";
     private static final String BACKEND = "challenge_backend";
-    private static final String NAME = "greetings.test";
+    private static final String ROUTE_HOSTNAME = "greetings.test";
     private static final int PORT = 8080;
     /// The last lines of a command's output; some clients print advice first.
-    private static final int SHOWN = 8;
+    private static final int OUTPUT_TAIL_LINES = 8;
     private static final Map<String, String> GREETINGS = new TreeMap<>(
             Map.of("de", "Hallo, Welt!", "en", "Hello, world!", "es", "¡Hola, mundo!", "fr", "Bonjour, le monde !"));
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
@@ -83,7 +83,7 @@ final class Challenge {
         pollUntil(
                 "4 tasks of " + BACKEND,
                 "docker service ls --filter name=%s --format '{{.Replicas}}'".formatted(BACKEND),
-                said -> said.startsWith("4/4"));
+                output -> output.startsWith("4/4"));
         verifyGreetings(address, 1);
         console.beginStep("12. Update to a second version");
         buildAndPush(2);
@@ -94,7 +94,7 @@ final class Challenge {
         console.println("");
         console.println("The challenge is done (%s). Open http://%s:%d/".formatted(console.formatTotalTime(), address, PORT));
         console.println("For https://%s, add \"%s %1$s\" to /etc/hosts, and import `panal route ca` into your browser."
-                .formatted(NAME, address));
+                .formatted(ROUTE_HOSTNAME, address));
         console.println("docker stack rm challenge removes the stack, panal lab rm the whole lab.");
         return 0;
     }
@@ -107,7 +107,7 @@ final class Challenge {
         pollUntil(
                 "the registry",
                 "docker service ls --filter name=registry --format '{{.Replicas}}'",
-                said -> said.startsWith("1/1"));
+                output -> output.startsWith("1/1"));
         console.endStep("every node reaches it at " + REGISTRY);
     }
 
@@ -135,11 +135,11 @@ final class Challenge {
         pollUntil(
                 "version %d".formatted(version),
                 "curl --silent --max-time 5 " + url,
-                said -> said.contains("\"version\":\"%d\"".formatted(version)));
+                output -> output.contains("\"version\":\"%d\"".formatted(version)));
         for (Map.Entry<String, String> greeting : GREETINGS.entrySet()) {
             String line = "curl --silent --max-time 5 %s/%s".formatted(url, greeting.getKey());
             console.printCommand(line);
-            pollUntil(greeting.getValue(), line, said -> said.contains(greeting.getValue()));
+            pollUntil(greeting.getValue(), line, output -> output.contains(greeting.getValue()));
             console.printIndented(greeting.getValue());
         }
     }
@@ -156,8 +156,8 @@ final class Challenge {
         pollUntil(
                 "4 tasks elsewhere",
                 "docker service ps --filter desired-state=running --format '{{.Node}} {{.CurrentState}}' " + BACKEND,
-                said -> !said.contains(victim)
-                        && said.lines()
+                output -> !output.contains(victim)
+                        && output.lines()
                                         .filter(line -> line.contains(" Running "))
                                         .count()
                                 == 4);
@@ -167,42 +167,42 @@ final class Challenge {
 
     /// The frontend's label gives it a name, and the swarm's own authority a certificate.
     private void verifyHttpsRoute(String address) throws CommandFailure {
-        console.beginStep("14. Reach the frontend at https://" + NAME);
+        console.beginStep("14. Reach the frontend at https://" + ROUTE_HOSTNAME);
         runAndPrint("panal route ls");
         String line =
                 "panal route ca | curl --silent --max-time 5 --cacert /dev/stdin --resolve %1$s:443:%2$s https://%1$s/api/greetings/es"
-                        .formatted(NAME, address);
+                        .formatted(ROUTE_HOSTNAME, address);
         String greeting = GREETINGS.getOrDefault("es", "");
         console.printCommand(line);
-        pollUntil("https://" + NAME, line, said -> said.contains(greeting));
+        pollUntil("https://" + ROUTE_HOSTNAME, line, output -> output.contains(greeting));
         console.printIndented(greeting);
     }
 
     private void runAndPrint(String line) throws CommandFailure {
         console.printCommand(line);
-        LabCommands.CommandResult ran = runShell(line);
-        if (!ran.isSuccess()) {
+        LabCommands.CommandResult result = runShell(line);
+        if (!result.isSuccess()) {
             throw CommandFailure.because(
-                    "%s failed:\n%s".formatted(line, ran.output().strip()));
+                    "%s failed:\n%s".formatted(line, result.output().strip()));
         }
-        List<String> lines = ran.output().strip().lines().toList();
-        lines.subList(Math.max(0, lines.size() - SHOWN), lines.size()).forEach(console::printIndented);
+        List<String> lines = result.output().strip().lines().toList();
+        lines.subList(Math.max(0, lines.size() - OUTPUT_TAIL_LINES), lines.size()).forEach(console::printIndented);
     }
 
     private String outputOf(String line) throws CommandFailure {
         return LabCommands.requireSuccess(runShell(line), line);
     }
 
-    private void pollUntil(String what, String line, Predicate<String> isIt) throws CommandFailure {
+    private void pollUntil(String description, String line, Predicate<String> matches) throws CommandFailure {
         Deadline deadline = Deadline.after(TIMEOUT);
-        LabCommands.CommandResult ran = runShell(line);
-        while (!isIt.test(ran.output())) {
+        LabCommands.CommandResult result = runShell(line);
+        while (!matches.test(result.output())) {
             if (deadline.isOver()) {
                 throw CommandFailure.because("not within %d s: %s\n%s said:\n%s"
-                        .formatted(TIMEOUT.toSeconds(), what, line, ran.output().strip()));
+                        .formatted(TIMEOUT.toSeconds(), description, line, result.output().strip()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            ran = runShell(line);
+            result = runShell(line);
         }
     }
 

@@ -37,8 +37,8 @@ final class Console {
         text.lines().forEach(line -> println("    " + line));
     }
 
-    void endStep(String what) {
-        printIndented("%s (%s)".formatted(what, seconds(step)));
+    void endStep(String outcome) {
+        printIndented("%s (%s)".formatted(outcome, seconds(step)));
     }
 
     String formatTotalTime() {

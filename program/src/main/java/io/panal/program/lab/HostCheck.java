@@ -21,29 +21,29 @@ final class HostCheck {
         if (!"root".equals(System.getProperty("user.name"))) {
             throw CommandFailure.because("the lab creates namespaces, which only root may do: sudo ./panal lab");
         }
-        List<String> lacks = new ArrayList<>();
-        boolean hasGroups = Files.exists(CGROUP.resolve("cgroup.controllers"))
+        List<String> missing = new ArrayList<>();
+        boolean hasCgroups = Files.exists(CGROUP.resolve("cgroup.controllers"))
                 || Stream.of("freezer", "memory", "pids").anyMatch(name -> Files.isDirectory(CGROUP.resolve(name)));
-        if (!hasGroups) {
-            lacks.add(
+        if (!hasCgroups) {
+            missing.add(
                     "cgroups at %s: mount them (mount -t cgroup2 cgroup2 %s, or apt-get install cgroupfs-mount)"
                             .formatted(CGROUP, CGROUP));
         }
         for (String controller : CONTROLLERS) {
-            if (hasGroups && !CgroupPaths.hasController(controller)) {
-                lacks.add("the cgroup controller %s: enable it (kernel command line: cgroup_enable=%s)"
+            if (hasCgroups && !CgroupPaths.hasController(controller)) {
+                missing.add("the cgroup controller %s: enable it (kernel command line: cgroup_enable=%s)"
                         .formatted(controller, controller));
             }
         }
         for (String command : COMMANDS) {
             if (Stream.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin")
                     .noneMatch(place -> Files.isExecutable(Path.of(place, command)))) {
-                lacks.add("the command %s: apt-get install containerd runc nftables iproute2 util-linux"
+                missing.add("the command %s: apt-get install containerd runc nftables iproute2 util-linux"
                         .formatted(command));
             }
         }
-        if (!lacks.isEmpty()) {
-            throw CommandFailure.because("this host does not have\n  " + String.join("\n  ", lacks));
+        if (!missing.isEmpty()) {
+            throw CommandFailure.because("this host does not have\n  " + String.join("\n  ", missing));
         }
     }
 }

@@ -19,12 +19,12 @@ final class Lab {
     static final String SERVICE = "nginx_server";
     static final int PORT = 8000;
     static final int REPLICAS = 10;
-    private static final String GO_ON = "panal lab continues from here, panal lab rm removes the lab.";
+    private static final String RESUME_HINT = "panal lab continues from here, panal lab rm removes the lab.";
 
     private final LabSettings site;
     private final Console console;
     private final Map<String, String> addresses = new TreeMap<>();
-    private volatile boolean over;
+    private volatile boolean isFinished;
 
     Lab(LabSettings site) {
         this.site = site;
@@ -39,16 +39,16 @@ final class Lab {
         try {
             runAllSteps();
         } catch (CommandFailure failed) {
-            throw CommandFailure.withExitCode(failed.exitCode(), failed.text() + "\nWhen you have solved this, " + GO_ON);
+            throw CommandFailure.withExitCode(failed.exitCode(), failed.text() + "\nWhen you have solved this, " + RESUME_HINT);
         } finally {
-            over = true;
+            isFinished = true;
         }
         return 0;
     }
 
     private void onShutdown() {
-        if (!over) {
-            site.session().err().println("\nInterrupted: " + GO_ON);
+        if (!isFinished) {
+            site.session().err().println("\nInterrupted: " + RESUME_HINT);
         }
     }
 
@@ -134,8 +134,8 @@ final class Lab {
     }
 
     private boolean isInSwarm(String machine) {
-        LabCommands.CommandResult ran = querySwarmState(machine);
-        return ran.isSuccess() && ran.output().strip().equals("active");
+        LabCommands.CommandResult result = querySwarmState(machine);
+        return result.isSuccess() && result.output().strip().equals("active");
     }
 
     private void makeSwarm() throws CommandFailure {
@@ -195,13 +195,13 @@ final class Lab {
         String runOn(String machine) throws CommandFailure;
     }
 
-    private static void runInParallel(List<String> machines, MachineAction deed) throws CommandFailure {
+    private static void runInParallel(List<String> machines, MachineAction action) throws CommandFailure {
         try (ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<String>> done = machines.stream()
-                    .map(name -> scope.submit(() -> deed.runOn(name)))
+            List<Future<String>> futures = machines.stream()
+                    .map(name -> scope.submit(() -> action.runOn(name)))
                     .toList();
-            for (Future<String> each : done) {
-                String _ = each.get();
+            for (Future<String> future : futures) {
+                String _ = future.get();
             }
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof CommandFailure failure) {
@@ -281,7 +281,7 @@ final class Lab {
             }
         }
         if (any) {
-            site.session().out().printf("%n%s%s%n", reason, GO_ON);
+            site.session().out().printf("%n%s%s%n", reason, RESUME_HINT);
         } else {
             site.session()
                     .out()
@@ -292,20 +292,20 @@ final class Lab {
 
     int remove() throws CommandFailure, IOException {
         console.beginStep("Removing the lab");
-        List<String> there = LabCommands.requireSuccess(LabCommands.machine(site, List.of("ls", "-q")), "listing the machines")
+        List<String> existing = LabCommands.requireSuccess(LabCommands.machine(site, List.of("ls", "-q")), "listing the machines")
                 .lines()
                 .map(String::strip)
                 .filter(LabSettings.machines()::contains)
                 .toList();
-        if (!there.isEmpty()) {
+        if (!existing.isEmpty()) {
             List<String> words = new ArrayList<>(List.of("rm", "-f", "-y"));
-            words.addAll(there);
+            words.addAll(existing);
             console.printCommand("panal machine " + String.join(" ", words));
             String _ = LabCommands.requireSuccess(LabCommands.machine(site, words), "removing the machines");
         }
         new RegistryProcess(site).stop();
         FileTrees.delete(site.directory());
-        console.endStep(there.isEmpty() ? "there was no lab" : "%d machines removed".formatted(there.size()));
+        console.endStep(existing.isEmpty() ? "there was no lab" : "%d machines removed".formatted(existing.size()));
         return 0;
     }
 }

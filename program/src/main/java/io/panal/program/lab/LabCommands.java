@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /// Runs panal's own commands, with or without a machine.
 final class LabCommands {
-    private static final List<Subcommand> MORE = List.of(MachineCommand.command());
+    private static final List<Subcommand> EXTRA_COMMANDS = List.of(MachineCommand.command());
 
     /// @param status exit status of the command
     /// @param output both output streams, in their order
@@ -50,12 +50,12 @@ final class LabCommands {
     }
 
     /// The output of a command that must succeed.
-    static String requireSuccess(CommandResult ran, String what) throws CommandFailure {
-        if (!ran.isSuccess()) {
+    static String requireSuccess(CommandResult result, String description) throws CommandFailure {
+        if (!result.isSuccess()) {
             throw CommandFailure.because(
-                    "%s failed:\n%s".formatted(what, ran.output().strip()));
+                    "%s failed:\n%s".formatted(description, result.output().strip()));
         }
-        return ran.output();
+        return result.output();
     }
 
     private static CommandResult run(LabSettings site, List<String> words, Map<String, String> environment) {
@@ -65,7 +65,7 @@ final class LabCommands {
         var bytes = new ByteArrayOutputStream();
         var print = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         int status =
-                new Cli(MORE).run(words, all, new Session.Streams(InputStream.nullInputStream(), print, print, false));
+                new Cli(EXTRA_COMMANDS).run(words, all, new Session.Streams(InputStream.nullInputStream(), print, print, false));
         return new CommandResult(status, bytes.toString(StandardCharsets.UTF_8));
     }
 }

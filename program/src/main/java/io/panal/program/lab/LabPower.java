@@ -56,11 +56,11 @@ record LabPower(LabSettings site) {
     private List<String> machinesInState(String state) throws CommandFailure {
         List<String> found = new ArrayList<>();
         for (String name : LabSettings.machines()) {
-            LabCommands.CommandResult ran = LabCommands.machine(site, List.of("status", name));
-            if (!ran.isSuccess()) {
+            LabCommands.CommandResult result = LabCommands.machine(site, List.of("status", name));
+            if (!result.isSuccess()) {
                 throw CommandFailure.because("the lab is incomplete: panal lab creates what is missing");
             }
-            if (ran.output().strip().equals(state)) {
+            if (result.output().strip().equals(state)) {
                 found.add(name);
             }
         }

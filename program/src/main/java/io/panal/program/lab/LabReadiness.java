@@ -15,20 +15,20 @@ record LabReadiness(Supplier<LabCommands.CommandResult> swarmStateQuery) {
     /// @throws CommandFailure if this takes too long, with the client's last message
     void await(String machine) throws CommandFailure {
         Deadline deadline = Deadline.after(TIMEOUT);
-        LabCommands.CommandResult ran = swarmStateQuery.get();
-        while (!isSettled(ran) && !deadline.isOver()) {
+        LabCommands.CommandResult result = swarmStateQuery.get();
+        while (!isSettled(result) && !deadline.isOver()) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            ran = swarmStateQuery.get();
+            result = swarmStateQuery.get();
         }
-        if (!ran.isSuccess()) {
+        if (!result.isSuccess()) {
             throw CommandFailure.because(
                     "the daemon in %s does not respond after %d s:\n%s\nIts log: panal machine ssh %s tail /var/log/panal.log"
                             .formatted(
-                                    machine, TIMEOUT.toSeconds(), ran.output().strip(), machine));
+                                    machine, TIMEOUT.toSeconds(), result.output().strip(), machine));
         }
     }
 
-    private static boolean isSettled(LabCommands.CommandResult ran) {
-        return ran.isSuccess() && !ran.output().strip().equals("pending");
+    private static boolean isSettled(LabCommands.CommandResult result) {
+        return result.isSuccess() && !result.output().strip().equals("pending");
     }
 }

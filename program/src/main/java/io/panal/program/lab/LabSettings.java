@@ -39,27 +39,27 @@ record LabSettings(Path home, Path storage, String cidr, List<String> options, b
                 .filter(arguments::has)
                 .flatMap(option -> Stream.of("--" + option, arguments.text(option)))
                 .toList();
-        LabSettings asked = new LabSettings(
+        LabSettings requested = new LabSettings(
                 Path.of(home),
                 Path.of(storage.isEmpty() ? DEFAULT_STORAGE : storage),
                 arguments.text("cidr", DEFAULT_CIDR),
                 options,
                 arguments.isOn("quiet"),
                 session);
-        return arguments.has("cidr") ? asked : asked.withExistingCidr();
+        return arguments.has("cidr") ? requested : requested.withExistingCidr();
     }
 
     /// The same site with the network of existing machines, so that users need not repeat `--cidr`.
     private LabSettings withExistingCidr() {
         for (String name : machines()) {
-            LabCommands.CommandResult ran = LabCommands.machine(this, List.of("inspect", "-f", "{{.Driver.HostOnlyCIDR}}", name));
-            String known = ran.output().strip();
-            if (ran.isSuccess() && !known.equals(cidr)) {
-                List<String> there = new ArrayList<>(options);
-                there.addAll(List.of("--cidr", known));
-                return new LabSettings(home, storage, known, there, quiet, session);
+            LabCommands.CommandResult result = LabCommands.machine(this, List.of("inspect", "-f", "{{.Driver.HostOnlyCIDR}}", name));
+            String known = result.output().strip();
+            if (result.isSuccess() && !known.equals(cidr)) {
+                List<String> updatedOptions = new ArrayList<>(options);
+                updatedOptions.addAll(List.of("--cidr", known));
+                return new LabSettings(home, storage, known, updatedOptions, quiet, session);
             }
-            if (ran.isSuccess()) {
+            if (result.isSuccess()) {
                 return this;
             }
         }

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 /// answers.
 record NginxImage(LabSettings site) {
     private static final String NAME = "nginx";
-    private static final String DESCRIPTION = "org.opencontainers.image.description";
+    private static final String DESCRIPTION_ANNOTATION = "org.opencontainers.image.description";
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final Duration REMINDER_INTERVAL = Duration.ofSeconds(20);
 
@@ -30,7 +30,7 @@ record NginxImage(LabSettings site) {
             Repository mirror =
                     client.mirrors(Reference.parse(NAME).withDefaultTag()).getFirst();
             Manifest image = awaitManifest(mirror, progress);
-            String description = image.descriptor().annotations().getOrDefault(DESCRIPTION, "");
+            String description = image.descriptor().annotations().getOrDefault(DESCRIPTION_ANNOTATION, "");
             progress.accept(
                     description.isEmpty()
                             ? "nginx is from the public registry"
@@ -43,7 +43,7 @@ record NginxImage(LabSettings site) {
 
     private static Manifest awaitManifest(Repository mirror, Consumer<String> progress) throws IOException {
         Stopwatch waited = Stopwatch.start();
-        for (int told = 0; ; ) {
+        for (int reminders = 0; ; ) {
             try {
                 return mirror.manifest("latest");
             } catch (RegistryException busy) {
@@ -51,9 +51,9 @@ record NginxImage(LabSettings site) {
                     throw busy;
                 }
                 // The mirror holds each request for some seconds.
-                if (waited.hasReached(REMINDER_INTERVAL.multipliedBy(told))) {
+                if (waited.hasReached(REMINDER_INTERVAL.multipliedBy(reminders))) {
                     progress.accept(
-                            told++ == 0
+                            reminders++ == 0
                                     ? "it gets nginx from there or, if that does not respond, makes it from Debian's packages ..."
                                     : "still waiting for it (%d s) ..."
                                             .formatted(waited.elapsed().toSeconds()));

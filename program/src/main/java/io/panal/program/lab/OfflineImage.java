@@ -18,11 +18,11 @@ import java.util.concurrent.TimeoutException;
 /// The launcher runs this on the core that the class caches leave idle. After a failure, the lab's own step tries
 /// again and says why.
 public final class OfflineImage {
-    private static final int RESPONSE_SECONDS = 5;
+    private static final int REGISTRY_TIMEOUT_SECONDS = 5;
 
     private OfflineImage() {}
 
-    public static void main(String[] words) throws IOException, InterruptedException {
+    public static void main(String[] args) throws IOException, InterruptedException {
         boolean _ = OpenSsl.use();
         if (isOffline()) {
             var _ = DebianImages.nginx(LabSettings.CACHE, System.out::println);
@@ -30,15 +30,15 @@ public final class OfflineImage {
     }
 
     private static boolean isOffline() throws InterruptedException {
-        var question = new FutureTask<>(() -> {
+        var lookup = new FutureTask<>(() -> {
             try (RegistryClient client = new RegistryClient("panal-lab")) {
                 return client.repository(Reference.parse("nginx"), RegistryCredentials.anonymous(), Access.PULL)
                         .resolve("latest");
             }
         });
-        Thread.ofVirtual().start(question);
+        Thread.ofVirtual().start(lookup);
         try {
-            var _ = question.get(RESPONSE_SECONDS, TimeUnit.SECONDS);
+            var _ = lookup.get(REGISTRY_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             return false;
         } catch (ExecutionException failed) {
             return failed.getCause() instanceof RegistryException refusal

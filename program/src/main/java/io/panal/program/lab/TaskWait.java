@@ -17,9 +17,9 @@ record TaskWait(Function<String[], LabCommands.CommandResult> docker) {
         var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         String replicas = "";
         while (!timeout.isOver(replicas)) {
-            LabCommands.CommandResult ran = docker.apply(
+            LabCommands.CommandResult result = docker.apply(
                     new String[] {"service", "ls", "--filter", "name=" + service, "--format", "{{.Replicas}}"});
-            replicas = ran.isSuccess() ? ran.output().strip() : "";
+            replicas = result.isSuccess() ? result.output().strip() : "";
             if (replicas.startsWith(tasks + "/" + tasks)) {
                 return;
             }

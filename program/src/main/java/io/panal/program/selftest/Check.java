@@ -22,7 +22,7 @@ enum Check {
     KEEPALIVED("a moving address responds"),
     FENCE("an expired lease cuts off and kills its task");
 
-    private static final String MODULES =
+    private static final String MISSING_MODULES_REMEDY =
             "load the kernel's modules: modprobe -a %s; on Ubuntu, install linux-modules-extra-$(uname -r) first";
 
     private final String description;
@@ -75,8 +75,8 @@ enum Check {
             case PAUSE -> "boot with cgroup v2, or mount the freezer of cgroup v1";
             case SWARM ->
                 "make sure that the clock is right, and that the disk takes writes; `panal doctor` checks both";
-            case OVERLAY -> MODULES.formatted("vxlan bridge veth nft_nat nft_numgen");
-            case PORT -> MODULES.formatted("vxlan nf_conntrack nft_ct nft_nat nft_masq nft_fib_inet nft_numgen");
+            case OVERLAY -> MISSING_MODULES_REMEDY.formatted("vxlan bridge veth nft_nat nft_numgen");
+            case PORT -> MISSING_MODULES_REMEDY.formatted("vxlan nf_conntrack nft_ct nft_nat nft_masq nft_fib_inet nft_numgen");
             case STANDBY -> "put the data root on ext4, XFS or btrfs, and free some space there";
             case RESTIC -> "install restic 0.14 or later: apt-get install --reinstall restic";
             case HAPROXY -> "install HAProxy 2.6 or later, with Lua and OpenSSL: apt-get install --reinstall haproxy";

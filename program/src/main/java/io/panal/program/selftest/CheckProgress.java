@@ -7,10 +7,10 @@ import java.time.Duration;
 /// Polls for the conditions of one check, and remembers the current one, so that a timeout can name it.
 final class CheckProgress {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-    private static final String REQUEST = "a response of the daemon";
+    private static final String DEFAULT_STEP = "a response of the daemon";
 
     private final TestCluster cluster;
-    private volatile String step = REQUEST;
+    private volatile String step = DEFAULT_STEP;
 
     CheckProgress(TestCluster cluster) {
         this.cluster = cluster;
@@ -33,7 +33,7 @@ final class CheckProgress {
             }
             Interrupts.runOrFail(() -> Thread.sleep(POLL_INTERVAL), "the check has timed out");
         }
-        step = REQUEST;
+        step = DEFAULT_STEP;
     }
 
     private boolean evaluate(String subject, Condition condition) {

@@ -17,7 +17,7 @@ import java.util.Optional;
 /// The checks that need only one daemon. Each method throws an [IOException] with the reason if its check fails.
 record ContainerChecks(TestNode node, CheckProgress progress) {
     /// The container that [#checkRun] leaves running for later checks.
-    private static final String IDLE = "idle";
+    private static final String IDLE_CONTAINER = "idle";
 
     private static final long MEMORY_LIMIT_BYTES = 32L << 20;
     private static final long EXIT_CODE_OF_SIGKILL = 137;
@@ -26,7 +26,7 @@ record ContainerChecks(TestNode node, CheckProgress progress) {
 
     void checkRun() throws IOException {
         node.upload("/images/create?fromSrc=-&repo=" + ProbeImage.NAME, ProbeImage.packRoot());
-        Path ticks = startTicking(IDLE, "bridge");
+        Path ticks = startTicking(IDLE_CONTAINER, "bridge");
         progress.await("the container to write to its volume", () -> Files.size(ticks) > 0);
     }
 
@@ -38,9 +38,9 @@ record ContainerChecks(TestNode node, CheckProgress progress) {
     }
 
     void checkExec() throws IOException {
-        expectFile(IDLE, "/data/seed");
+        expectFile(IDLE_CONTAINER, "/data/seed");
         CheckProgress.expect(
-                "the command's exit code", 7L, node.execute(IDLE, "exit 7").exitCode());
+                "the command's exit code", 7L, node.execute(IDLE_CONTAINER, "exit 7").exitCode());
     }
 
     void checkBuild() throws IOException {
@@ -63,10 +63,10 @@ record ContainerChecks(TestNode node, CheckProgress progress) {
     }
 
     void checkCopy() throws IOException {
-        String container = "/containers/" + IDLE;
+        String container = "/containers/" + IDLE_CONTAINER;
         byte[] archive = ProbeImage.pack(Map.of("uploaded", ProbeImage.CONTENT.getBytes(UTF_8)));
         node.send("PUT", container + "/archive?path=/", archive);
-        expectFile(IDLE, "/uploaded");
+        expectFile(IDLE_CONTAINER, "/uploaded");
         expectEntry(node.download(container + "/archive?path=/data"), "data/seed");
         expectEntry(node.download(container + "/export"), "uploaded");
     }

@@ -28,7 +28,7 @@ final class ProbeImage {
     /// Comes before the search path, where a version manager may have put a script.
     private static final Path SYSTEM_PERL = Path.of("/usr/bin/perl");
 
-    private static final Pattern LIBRARY = Pattern.compile("(/\\S+) \\(0x");
+    private static final Pattern LDD_LIBRARY_PATH = Pattern.compile("(/\\S+) \\(0x");
 
     private ProbeImage() {}
 
@@ -55,7 +55,7 @@ final class ProbeImage {
         var ldd = new ProcessBuilder("ldd", program.toString()).redirectErrorStream(true);
         ldd.environment().keySet().retainAll(Set.of("PATH"));
         try (BufferedReader output = ldd.start().inputReader(UTF_8)) {
-            return LIBRARY.matcher(output.readAllAsString())
+            return LDD_LIBRARY_PATH.matcher(output.readAllAsString())
                     .results()
                     .map(match -> Path.of(match.group(1)))
                     .flatMap(library -> Stream.of(

@@ -41,7 +41,7 @@ public final class SelfTestCommand implements Subcommand.Action {
             --timeout duration   Time limit of each check (default 1m)
             """;
     private static final int LOG_LINES_MAX = 8;
-    private static final int INTERRUPTED = 130;
+    private static final int INTERRUPTED_EXIT_CODE = 130;
 
     private Optional<TestCluster> running = Optional.empty();
 
@@ -123,7 +123,7 @@ public final class SelfTestCommand implements Subcommand.Action {
         for (Check check : checks) {
             CheckResult result = Interrupts.callOrFail(() -> runner.await(check), "the self-test was interrupted");
             if (cluster.isClosing()) {
-                throw CommandFailure.withExitCode(INTERRUPTED, "");
+                throw CommandFailure.withExitCode(INTERRUPTED_EXIT_CODE, "");
             }
             if (!cluster.isAlive()) {
                 throw CommandFailure.because("another process has killed the self-test's nodes: run it again");

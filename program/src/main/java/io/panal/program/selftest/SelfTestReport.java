@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /// Prints the results of the self-test: a table row by row, or one JSON object at the end.
 final class SelfTestReport {
-    private static final String ROW = "%-13s%-10s%6s   %s%n";
+    private static final String ROW_FORMAT = "%-13s%-10s%6s   %s%n";
 
     private final PrintStream out;
     private final boolean isJson;
@@ -50,7 +50,7 @@ final class SelfTestReport {
                     .map(server::text)
                     .toArray();
             out.printf("Panal %s on Linux %s, %s, cgroup v%s, %s at %s%n%n", facts);
-            out.printf(ROW, "CHECK", "STATUS", "TIME", "DETAIL").flush();
+            out.printf(ROW_FORMAT, "CHECK", "STATUS", "TIME", "DETAIL").flush();
         }
     }
 
@@ -61,9 +61,9 @@ final class SelfTestReport {
         }
         String status = result.status() == CheckResult.Status.FAILED ? "FAILED" : label(result.status());
         String time = result.status() == CheckResult.Status.SKIPPED ? "" : toSeconds(result.duration()) + "s";
-        out.printf(ROW, result.check().label(), status, time, result.detail().replaceAll("\\s+", " "));
+        out.printf(ROW_FORMAT, result.check().label(), status, time, result.detail().replaceAll("\\s+", " "));
         if (!result.remedy().isEmpty()) {
-            out.printf(ROW, "", "", "", "remedy: " + result.remedy());
+            out.printf(ROW_FORMAT, "", "", "", "remedy: " + result.remedy());
         }
         out.flush();
     }

@@ -32,7 +32,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
     private static final int PUBLISHED_PORT = 8080;
     private static final int FENCED_PORT = 8081;
     private static final String HOST_NAME = "selftest.test";
-    private static final String SERVE = "serve " + ProbeImage.CONTENT;
+    private static final String SERVE_ARGUMENTS = "serve " + ProbeImage.CONTENT;
 
     void awaitDaemons() throws IOException {
         for (TestNode node : cluster.nodes()) {
@@ -60,7 +60,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
     void checkOverlay() throws IOException {
         TestNode manager = cluster.manager();
         manager.panal("network create --driver overlay --attachable inner");
-        startService("backend", placeOn(cluster.worker()) + " --network inner", SERVE);
+        startService("backend", placeOn(cluster.worker()) + " --network inner", SERVE_ARGUMENTS);
         String client = manager.startContainer("client", ProbeImage.NAME, Map.of("NetworkMode", "inner"), "idle");
         progress.await(
                 "a response across the overlay",
@@ -68,7 +68,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
     }
 
     void checkPublishedPort() throws IOException {
-        startService("web", placeOn(cluster.worker()) + " --publish %d:80".formatted(PUBLISHED_PORT), SERVE);
+        startService("web", placeOn(cluster.worker()) + " --publish %d:80".formatted(PUBLISHED_PORT), SERVE_ARGUMENTS);
         for (TestNode node : cluster.nodes()) {
             awaitPage(node.address(), PUBLISHED_PORT);
         }
@@ -117,7 +117,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
 
     void checkRoute() throws IOException {
         TestNode manager = cluster.manager();
-        startService("site", placeOn(cluster.worker()) + " --label io.panal.https=%s:80".formatted(HOST_NAME), SERVE);
+        startService("site", placeOn(cluster.worker()) + " --label io.panal.https=%s:80".formatted(HOST_NAME), SERVE_ARGUMENTS);
         progress.await("a page over HTTPS", () -> {
             try (Socket plain = cluster.connect(manager.address(), 443)) {
                 var trust = TlsContexts.trusting(Pem.certificates(manager.panal("route ca")));
@@ -137,7 +137,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
     void checkFence() throws IOException {
         TestNode worker = cluster.worker();
         String options = " --label io.panal.fence=true --publish %d:80".formatted(FENCED_PORT);
-        Path members = worker.cgroup(startService("fenced", placeOn(worker) + options, SERVE))
+        Path members = worker.cgroup(startService("fenced", placeOn(worker) + options, SERVE_ARGUMENTS))
                 .resolve("cgroup.procs");
         awaitPage(worker.address(), FENCED_PORT);
         worker.killDaemon();

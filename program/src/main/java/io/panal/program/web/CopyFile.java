@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /// `panal play cp`: copies a file to or from a machine.
 record CopyFile(Playground playground) implements Subcommand.Action {
-    private static final Pattern PLACE = Pattern.compile("([^:/]+):([^:/]+):(/.+)");
+    private static final Pattern REMOTE_PATH = Pattern.compile("([^:/]+):([^:/]+):(/.+)");
 
     static Subcommand command(Playground playground) {
         return new Subcommand.Leaf(
@@ -31,8 +31,8 @@ record CopyFile(Playground playground) implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        Matcher from = PLACE.matcher(arguments.operand(0));
-        Matcher to = PLACE.matcher(arguments.operand(1));
+        Matcher from = REMOTE_PATH.matcher(arguments.operand(0));
+        Matcher to = REMOTE_PATH.matcher(arguments.operand(1));
         if (from.matches() == to.matches()) {
             throw CommandFailure.because(
                     "one argument must be SESSION:MACHINE:/PATH, such as 1:manager1:/root/compose.yml,"

@@ -32,22 +32,22 @@ record CreateSession(Playground playground) implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         SessionTemplate template = template(arguments.text("template", "3-managers-2-workers"));
         boolean isQuiet = arguments.isOn("quiet");
-        PlaySession made = playground.add(arguments.text("name", ""));
+        PlaySession created = playground.add(arguments.text("name", ""));
         try {
-            made.setUp(template);
-            made.await(note -> {
+            created.setUp(template);
+            created.await(note -> {
                 if (!isQuiet) {
                     session.err().println(note);
                 }
             });
         } catch (IOException failed) {
-            playground.close(made);
+            playground.close(created);
             throw CommandFailure.because("the session could not be created:\n" + failed.getMessage());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw CommandFailure.withExitCode(130, "interrupted");
         }
-        session.out().println(made.record().number());
+        session.out().println(created.record().number());
         return 0;
     }
 

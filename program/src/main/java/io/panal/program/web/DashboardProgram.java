@@ -25,29 +25,29 @@ public final class DashboardProgram {
                 managers, arguments.isOn("read-only"), new DockerClient(session.variable("PATH")));
         Path directory = Files.createDirectories(Path.of(session.variable("HOME"), ".panal", "dashboard"));
         var address = PageAddress.parseListenAddress(arguments, "127.0.0.1:8881");
-        var entrance = PageAddress.of(address, directory, Optional.empty());
+        var pageAddress = PageAddress.of(address, directory, Optional.empty());
         PageFiles pages = PageFiles.of(Path.of(session.variable("PANAL_HOME"), "page"));
-        var over = new CountDownLatch(1);
-        Runtime.getRuntime().addShutdownHook(new Thread(over::countDown, "interrupted"));
-        try (var server = new DashboardServer(cluster, entrance.guard(), pages)) {
+        var shutdown = new CountDownLatch(1);
+        Runtime.getRuntime().addShutdownHook(new Thread(shutdown::countDown, "interrupted"));
+        try (var server = new DashboardServer(cluster, pageAddress.guard(), pages)) {
             server.prepare();
-            int port = server.listen(address, entrance.tls()).getPort();
-            printLinks(session, entrance, port, managers);
-            over.await();
+            int port = server.listen(address, pageAddress.tls()).getPort();
+            printLinks(session, pageAddress, port, managers);
+            shutdown.await();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
         return 0;
     }
 
-    private static void printLinks(Session session, PageAddress entrance, int port, List<DaemonAddress> managers)
+    private static void printLinks(Session session, PageAddress pageAddress, int port, List<DaemonAddress> managers)
             throws IOException {
-        RequestAuthenticator.Tokens tokens = entrance.guard().tokens();
+        RequestAuthenticator.Tokens tokens = pageAddress.guard().tokens();
         String names =
                 String.join(", ", managers.stream().map(DaemonAddress::name).toList());
         session.out()
-                .println("The dashboard of %s is open: %s".formatted(names, entrance.link(port, tokens.teacher())));
-        session.out().println("  only to view it: " + entrance.link(port, tokens.student()));
+                .println("The dashboard of %s is open: %s".formatted(names, pageAddress.link(port, tokens.teacher())));
+        session.out().println("  only to view it: " + pageAddress.link(port, tokens.student()));
         session.out().println("Press Ctrl-C to end it.");
         session.out().flush();
     }

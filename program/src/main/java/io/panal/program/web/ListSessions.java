@@ -28,14 +28,14 @@ record ListSessions(Playground playground) implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws IOException {
         var table = new StringBuilder("SESSION\tNAME\tENDS IN\tMACHINES\n");
-        for (PlaySession each : playground.all()) {
-            int number = each.record().number();
+        for (PlaySession playSession : playground.all()) {
+            int number = playSession.record().number();
             if (arguments.isOn("quiet")) {
                 session.out().println(number);
                 continue;
             }
-            each.refresh();
-            SessionView view = each.view();
+            playSession.refresh();
+            SessionView view = playSession.view();
             Duration left = Duration.between(Instant.now(), view.endsAt());
             table.append("%d\t%s\t%d:%02d h\t%s\n"
                     .formatted(

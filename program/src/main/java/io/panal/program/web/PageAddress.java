@@ -26,9 +26,9 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
 
     /// @param arguments the arguments with the option `listen`, and optionally `forwarded`, or `tlscert` and
     ///     `tlskey`
-    /// @param usual the default address
+    /// @param defaultAddress the default address
     /// @param directory the directory for tokens and a certificate
-    static PageAddress of(Arguments arguments, String usual, Path directory) throws CommandFailure, IOException {
+    static PageAddress of(Arguments arguments, String defaultAddress, Path directory) throws CommandFailure, IOException {
         if (arguments.has("tlscert") != arguments.has("tlskey")) {
             throw CommandFailure.because("--tlscert and --tlskey must be given together");
         }
@@ -36,21 +36,21 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
             if (arguments.has("tlscert")) {
                 throw CommandFailure.because("--forwarded uses no TLS: leave it out, or --tlscert and --tlskey");
             }
-            return withoutTls(parseListenAddress(arguments, usual));
+            return withoutTls(parseListenAddress(arguments, defaultAddress));
         }
-        Optional<Tls> givenTls = arguments.has("tlscert")
+        Optional<Tls> userTls = arguments.has("tlscert")
                 ? Optional.of(new Tls(
                         Optional.empty(), Path.of(arguments.text("tlscert")), Path.of(arguments.text("tlskey"))))
                 : Optional.empty();
-        return of(parseListenAddress(arguments, usual), directory, givenTls);
+        return of(parseListenAddress(arguments, defaultAddress), directory, userTls);
     }
 
-    /// @param givenTls the user's server certificate, instead of a self-signed one
-    static PageAddress of(InetSocketAddress address, Path directory, Optional<Tls> givenTls) throws IOException {
+    /// @param userTls the user's server certificate, instead of a self-signed one
+    static PageAddress of(InetSocketAddress address, Path directory, Optional<Tls> userTls) throws IOException {
         if (address.getAddress().isLoopbackAddress()) {
             return withoutTls(address);
         }
-        Tls tls = givenTls.isPresent() ? givenTls.orElseThrow() : createSelfSignedTls(directory.resolve("tls"), address);
+        Tls tls = userTls.isPresent() ? userTls.orElseThrow() : createSelfSignedTls(directory.resolve("tls"), address);
         return new PageAddress(address, new RequestAuthenticator(loadOrCreateTokens(directory), true), Optional.of(tls));
     }
 
@@ -76,12 +76,12 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
                 : address.getHostString();
     }
 
-    static InetSocketAddress parseListenAddress(Arguments arguments, String usual) throws CommandFailure {
-        String text = arguments.text("listen", usual);
+    static InetSocketAddress parseListenAddress(Arguments arguments, String defaultAddress) throws CommandFailure {
+        String text = arguments.text("listen", defaultAddress);
         int colon = text.lastIndexOf(':');
         String port = text.substring(colon + 1);
         if (!port.matches("\\d{1,5}") || Integer.parseInt(port) > 65535) {
-            throw arguments.invalid("listen", text, "ADDRESS:PORT, such as " + usual);
+            throw arguments.invalid("listen", text, "ADDRESS:PORT, such as " + defaultAddress);
         }
         try {
             return new InetSocketAddress(

@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /// `panal play`: serves the page, or runs a subcommand.
 public final class PlayProgram {
-    private static final List<String> WORDS = List.of("create", "ls", "exec", "cp", "rm");
+    private static final List<String> SUBCOMMANDS = List.of("create", "ls", "exec", "cp", "rm");
 
     private PlayProgram() {}
 
@@ -28,7 +28,7 @@ public final class PlayProgram {
         if (arguments.operands().isEmpty()) {
             return new ServePlayground(playground, arguments, session).run();
         }
-        var sections = new CommandLine.Sections(List.of("Commands"), List.of(WORDS));
+        var sections = new CommandLine.Sections(List.of("Commands"), List.of(SUBCOMMANDS));
         return new CommandLine(arguments.usage(), sections, word -> find(word, playground))
                 .run(arguments.operands(), session);
     }
@@ -61,8 +61,8 @@ public final class PlayProgram {
         return new Playground(directory, Path.of(home), allowance, InstantSource.system());
     }
 
-    private static int parseCount(Arguments arguments, String option, String usual) throws CommandFailure {
-        String text = arguments.text(option, usual);
+    private static int parseCount(Arguments arguments, String option, String defaultValue) throws CommandFailure {
+        String text = arguments.text(option, defaultValue);
         if (!text.matches("[1-9]\\d?")) {
             throw arguments.invalid(option, text, "a number from 1 to 99");
         }
@@ -79,7 +79,7 @@ public final class PlayProgram {
     }
 
     /// The usage of a subcommand.
-    static CommandUsage usage(String word, String operands, String summary, String options, CommandUsage.Arity arity) {
-        return CommandUsage.of("panal play " + word, operands, summary, options, arity);
+    static CommandUsage usage(String name, String operands, String summary, String options, CommandUsage.Arity arity) {
+        return CommandUsage.of("panal play " + name, operands, summary, options, arity);
     }
 }

@@ -35,9 +35,9 @@ record RemoveSession(Playground playground) implements Subcommand.Action {
         for (String text : arguments.operands()) {
             chosen.add(SessionLookup.require(playground, text));
         }
-        for (PlaySession each : chosen) {
-            playground.close(each);
-            session.out().println(each.record().number());
+        for (PlaySession playSession : chosen) {
+            playground.close(playSession);
+            session.out().println(playSession.record().number());
         }
         return 0;
     }

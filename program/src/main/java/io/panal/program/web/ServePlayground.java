@@ -37,7 +37,7 @@ final class ServePlayground {
 
     int run() throws CommandFailure, IOException {
         Path directory = playground.directory();
-        var entrance = PageAddress.of(arguments, "127.0.0.1:8880", directory);
+        var pageAddress = PageAddress.of(arguments, "127.0.0.1:8880", directory);
         PageFiles pages = PageFiles.of(Path.of(session.variable("PANAL_HOME"), "page"));
         var lessons = new ArrayList<>(List.of(Path.of(session.variable("PANAL_HOME"), "examples", "lessons")));
         if (arguments.has("lessons")) {
@@ -45,15 +45,15 @@ final class ServePlayground {
         }
         var courses = new Courses(lessons);
         printInvalidCourses(courses);
-        var over = new CountDownLatch(1);
-        Runtime.getRuntime().addShutdownHook(new Thread(over::countDown, "interrupted"));
+        var shutdown = new CountDownLatch(1);
+        Runtime.getRuntime().addShutdownHook(new Thread(shutdown::countDown, "interrupted"));
         try (PlayServer server = PlayServer.start(
-                        playground, courses, entrance.guard(), pages, entrance.address(), entrance.tls(), ports());
+                        playground, courses, pageAddress.guard(), pages, pageAddress.address(), pageAddress.tls(), ports());
                 var mirror = new RegistryMirror(directory.resolve("images"), IMAGE_CACHE)) {
             playground.attachMirror(mirror);
-            printLinks(entrance, server.port());
+            printLinks(pageAddress, server.port());
             // `panal play create` makes networks too, and their first machine needs more than a second.
-            while (!over.await(1, TimeUnit.SECONDS)) {
+            while (!shutdown.await(1, TimeUnit.SECONDS)) {
                 refreshMirror(mirror);
             }
         } catch (InterruptedException interrupted) {
@@ -89,11 +89,11 @@ final class ServePlayground {
         }
     }
 
-    private void printLinks(PageAddress entrance, int port) throws IOException {
-        RequestAuthenticator.Tokens tokens = entrance.guard().tokens();
-        session.out().println("The playground is open: " + entrance.link(port, tokens.teacher()));
-        if (entrance.guard().isTls()) {
-            session.out().println("That link is only for you. For students: " + entrance.link(port, tokens.student()));
+    private void printLinks(PageAddress pageAddress, int port) throws IOException {
+        RequestAuthenticator.Tokens tokens = pageAddress.guard().tokens();
+        session.out().println("The playground is open: " + pageAddress.link(port, tokens.teacher()));
+        if (pageAddress.guard().isTls()) {
+            session.out().println("That link is only for you. For students: " + pageAddress.link(port, tokens.student()));
             session.out()
                     .println("Students are root in their machines, which share this host's kernel:"
                             + " give the links only to people whom you would let use this host.");

@@ -12,12 +12,12 @@ final class SessionLookup {
 
     /// @param text a session's number, name or key
     static PlaySession require(Playground playground, String text) throws CommandFailure, IOException {
-        for (PlaySession each : playground.all()) {
-            SessionRecord record = each.record();
+        for (PlaySession candidate : playground.all()) {
+            SessionRecord record = candidate.record();
             if (text.equals(Integer.toString(record.number()))
                     || text.equals(record.name())
                     || text.equals(record.key())) {
-                return each;
+                return candidate;
             }
         }
         throw CommandFailure.because("there is no session \"%s\": panal play ls lists all sessions".formatted(text));

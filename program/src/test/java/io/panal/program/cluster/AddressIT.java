@@ -21,8 +21,8 @@ import org.junit.jupiter.api.TestInstance;
 /// A moving address on three managers, with real keepalived. `one` is no candidate, and has the service's task.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AddressIT {
-    private static final List<String> EDGES = List.of("two", "three");
-    private static final String ON_EDGES = " --constraint node.hostname!=one";
+    private static final List<String> CANDIDATES = List.of("two", "three");
+    private static final String CANDIDATE_CONSTRAINT = " --constraint node.hostname!=one";
 
     private ThreeManagers swarm;
     private MachineFixture place;
@@ -39,7 +39,7 @@ class AddressIT {
                         "service create -q --name web -p 8080:80 --constraint node.hostname==one --label io.panal.https=web.test:80 "
                                 + swarm.image())
                 .requireSuccess();
-        panal("address add " + address + ON_EDGES).requireSuccess();
+        panal("address add " + address + CANDIDATE_CONSTRAINT).requireSuccess();
     }
 
     @BeforeEach
@@ -62,7 +62,7 @@ class AddressIT {
     }
 
     private List<String> holders(String ip) {
-        return EDGES.stream()
+        return CANDIDATES.stream()
                 .filter(machine -> place.isRunning(machine)
                         && !place.runInside(machine, "ip -o address show to " + ip)
                                 .out()
@@ -76,7 +76,7 @@ class AddressIT {
     }
 
     private static String otherCandidate(String machine) {
-        return EDGES.get(1 - EDGES.indexOf(machine));
+        return CANDIDATES.get(1 - CANDIDATES.indexOf(machine));
     }
 
     private void awaitServedBy(String machine) {
@@ -206,12 +206,12 @@ class AddressIT {
 
     @Test
     void twoHoldersAreAProblemUntilTheFirewallIsOpened() {
-        EDGES.forEach(machine -> place.runInside(
+        CANDIDATES.forEach(machine -> place.runInside(
                         machine,
                         "nft 'table ip deaf { chain in { type filter hook prerouting priority 0; ip protocol 112 drop; }; }'")
                 .requireSuccess());
         awaitProblem("2 holders: three, two", "protocol 112");
-        EDGES.forEach(
+        CANDIDATES.forEach(
                 machine -> place.runInside(machine, "nft delete table ip deaf").requireSuccess());
         awaitTwoCandidates();
     }
@@ -227,7 +227,7 @@ class AddressIT {
     }
 
     private List<String> vrrpStateChanges() {
-        return EDGES.stream()
+        return CANDIDATES.stream()
                 .map(machine -> place.runInside(machine, "stat -c %%y /run/panal/addresses/%s/state".formatted(address))
                         .requireSuccess())
                 .toList();
@@ -260,7 +260,7 @@ class AddressIT {
             replaceFirewall(second, "prerouting", "iif lo accept; tcp dport { 80, 443 } drop");
             awaitServedBy(first);
         } finally {
-            EDGES.forEach(machine -> place.runInside(machine, "nft delete table inet other"));
+            CANDIDATES.forEach(machine -> place.runInside(machine, "nft delete table inet other"));
         }
     }
 
@@ -279,7 +279,7 @@ class AddressIT {
             panal("address rm " + ip).requireSuccess();
             place.runInside("one", "ip -n rival address add %s%s dev rival".formatted(ip, prefixAndFlags))
                     .requireSuccess();
-            assertThat(panal("address add " + ip + ON_EDGES).output()).contains("in use by the host with the MAC " + mac);
+            assertThat(panal("address add " + ip + CANDIDATE_CONSTRAINT).output()).contains("in use by the host with the MAC " + mac);
         } finally {
             place.runInside("one", "ip -n rival link delete rival; ip netns delete rival");
         }
@@ -288,7 +288,7 @@ class AddressIT {
     @Test
     void anotherHostWithTheAddressIsNamedByItsMac() {
         String contested = place.network() + "13";
-        panal("address add " + contested + ON_EDGES).requireSuccess();
+        panal("address add " + contested + CANDIDATE_CONSTRAINT).requireSuccess();
         assertConflictIsFound(contested, "/24");
     }
 
@@ -306,7 +306,7 @@ class AddressIT {
         place.runInside("two", """
                 printf '%%s\\n' 'vrrp_instance mine {' 'interface eth0' 'virtual_router_id 212' 'virtual_ipaddress {' %s } } \
                 >/etc/keepalived/keepalived.conf; keepalived""".formatted(foreign)).requireSuccess();
-        Eventually.untilAsserted(() -> panal("address add FD68:0::10" + ON_EDGES).requireSuccess());
+        Eventually.untilAsserted(() -> panal("address add FD68:0::10" + CANDIDATE_CONSTRAINT).requireSuccess());
         Eventually.untilAsserted(() -> assertThat(listAddresses()).containsPattern(moving + " \\w+ three,two ok"));
         String first = holders(moving).getFirst();
         String request = "curl -fskm2 --resolve 'web.test:443:[%1$s]' https://web.test && curl -fsgm2 '[%1$s]:8080'"
@@ -322,7 +322,7 @@ class AddressIT {
         place.runInside("one", request).requireSuccess();
 
         assertConflictIsFound(moving, "/64 nodad");
-        EDGES.forEach(machine -> awaitNothingLeft(machine, moving));
+        CANDIDATES.forEach(machine -> awaitNothingLeft(machine, moving));
         assertThat(holders(foreign)).containsExactly("two");
         place.runInside("two", "kill $(cat /run/keepalived.pid)").requireSuccess();
     }
@@ -357,7 +357,7 @@ class AddressIT {
                             place.host(), provider.getAddress().getPort()));
             panal("secret create cloud " + file).requireSuccess();
             assertThat(panal("address add --hook-on-workers " + routed).output()).contains("needs --hook");
-            panal("address add -d --hook cloud " + routed + ON_EDGES).requireSuccess();
+            panal("address add -d --hook cloud " + routed + CANDIDATE_CONSTRAINT).requireSuccess();
             assertThat(panal("address ls --format {{.Constraints}}").requireSuccess()).contains("node.role==manager");
             Eventually.untilAsserted(() ->
                     assertThat(listAddresses()).contains("the hook is not accepted: its server responds with status 403"));
@@ -392,7 +392,7 @@ class AddressIT {
 
         panal("node rm " + otherCandidate(removed)).requireSuccess();
         place.docker(removed, "swarm", "leave", "--force").requireSuccess();
-        for (String machine : EDGES) {
+        for (String machine : CANDIDATES) {
             swarm.join(machine);
             swarm.awaitHealthy(machine);
         }

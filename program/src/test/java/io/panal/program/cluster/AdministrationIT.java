@@ -15,7 +15,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AdministrationIT {
     private static final String SERVE = "mkdir /w; echo here >/w/index.html; exec httpd -f -p 80 -h /w";
-    private static final String ENDS =
+    private static final String RECORD_STOP_SIGNAL =
             "for s in TERM INT QUIT; do trap \"echo $s >/data/heard; exit 0\" $s; done; while :; do sleep 0.1; done";
     private static final String LOCKED =
             "Error response from daemon: Swarm is encrypted and needs to be unlocked before it can be used. "
@@ -113,7 +113,7 @@ class AdministrationIT {
                     "-c",
                     SERVE);
         }
-        run("--name=ends", "--stop-signal=INT", "--volume=ends:/data", swarm.image(), "sh", "-c", ENDS);
+        run("--name=ends", "--stop-signal=INT", "--volume=ends:/data", swarm.image(), "sh", "-c", RECORD_STOP_SIGNAL);
 
         restart("three");
 

@@ -15,7 +15,7 @@ class AttachableIT {
     /// Has room for one service with one task, and for three containers.
     private static final String SUBNET = "10.78.0.0/29";
 
-    private static final List<String> PLACES = List.of("manager-2", "worker-1", "worker-2");
+    private static final List<String> MACHINES = List.of("manager-2", "worker-1", "worker-2");
 
     private final Cluster cluster;
     private final MachineFixture place;
@@ -33,7 +33,7 @@ class AttachableIT {
 
     @AfterEach
     void tearDown() {
-        PLACES.forEach(machine -> place.docker(machine, "rm", "-f", containerName(machine)));
+        MACHINES.forEach(machine -> place.docker(machine, "rm", "-f", containerName(machine)));
         cluster.removeService(NAME);
         Eventually.untilAsserted(
                 () -> assertThat(cluster.docker("network", "rm", NAME).isSuccess()).isTrue());
@@ -81,8 +81,8 @@ class AttachableIT {
         run("worker-2").requireSuccess();
         place.docker("worker-2", "network", "connect", NAME, containerName("worker-2")).requireSuccess();
 
-        for (String from : PLACES) {
-            for (String to : PLACES) {
+        for (String from : MACHINES) {
+            for (String to : MACHINES) {
                 Eventually.untilAsserted(() -> ping(from, containerName(to)).requireSuccess());
             }
             Eventually.untilAsserted(() -> ping(from, "first").requireSuccess());

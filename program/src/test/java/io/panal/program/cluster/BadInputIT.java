@@ -17,7 +17,7 @@ class BadInputIT {
 
     private final Cluster cluster;
     private final MachineFixture place;
-    private String daemon = "";
+    private String initialDaemonPid = "";
 
     BadInputIT(Cluster cluster) {
         this.cluster = cluster;
@@ -26,12 +26,12 @@ class BadInputIT {
 
     @BeforeEach
     void recordDaemonPid() {
-        daemon = daemonPid();
+        initialDaemonPid = daemonPid();
     }
 
     @AfterEach
     void assertDaemonSurvived() {
-        assertThat(daemonPid()).isEqualTo(daemon);
+        assertThat(daemonPid()).isEqualTo(initialDaemonPid);
         assertThat(wire().get("/_ping").status()).isEqualTo(200);
     }
 

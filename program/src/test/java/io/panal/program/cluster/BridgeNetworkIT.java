@@ -221,8 +221,8 @@ class BridgeNetworkIT {
                             .output())
                     .contains("bad address");
         }
-        String shown = "{{.NetworkSettings.Networks.dual.GlobalIPv6Address}};";
-        assertThat(docker("inspect", "-f", shown, "four", "web", "client").requireSuccess())
+        String format = "{{.NetworkSettings.Networks.dual.GlobalIPv6Address}};";
+        assertThat(docker("inspect", "-f", format, "four", "web", "client").requireSuccess())
                 .matches(";\\s;\\sfd64:40cd::.*");
         assertThat(docker("exec", "four", "cat", "/etc/hosts").requireSuccess()).doesNotContain("::");
         assertThat(place.panal(HOST, "network", "doctor").output()).doesNotContain("fd64");
@@ -263,10 +263,10 @@ class BridgeNetworkIT {
         Eventually.awaitEqual("the page behind the port", "web", this::fetch);
         String device = "panal-"
                 + docker("network", "inspect", "-f", "{{.Id}}", "app").requireSuccess().substring(0, 9);
-        for (String each : List.of(device, "panal0")) {
-            place.runInside(HOST, "ip link del " + each).requireSuccess();
+        for (String bridge : List.of(device, "panal0")) {
+            place.runInside(HOST, "ip link del " + bridge).requireSuccess();
             Eventually.untilAsserted(() -> assertThat(
-                            place.runInside(HOST, "ip -o link show " + each).out())
+                            place.runInside(HOST, "ip -o link show " + bridge).out())
                     .contains("UP"));
         }
         Eventually.awaitEqual("the page behind the port", "web", this::fetch);

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.TestInstance;
 /// Volumes go between the real Docker and Panal, on the manager `one` and the worker `two`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CarryIT {
-    private static final String DOCKER = "/var/lib/docker/volumes/";
-    private static final String PANAL = "/var/lib/panal/volumes/";
+    private static final String DOCKER_VOLUMES = "/var/lib/docker/volumes/";
+    private static final String PANAL_VOLUMES = "/var/lib/panal/volumes/";
     private static final String STACK = """
             version: "3.8"
             services:
@@ -80,7 +80,7 @@ class CarryIT {
     private void createDockerVolumes(String machine, String names) {
         runOn(
                 machine,
-                "for v in %s; do docker volume create $v; hostname >%s$v/_data/rows; done".formatted(names, DOCKER));
+                "for v in %s; do docker volume create $v; hostname >%s$v/_data/rows; done".formatted(names, DOCKER_VOLUMES));
     }
 
     /// A service without an image starts nothing while the leader does not know yet.
@@ -107,7 +107,7 @@ class CarryIT {
     }
 
     private void awaitRows(String volume, String rows) {
-        Eventually.awaitEqual("the rows", rows, () -> runOn("two", "xargs <" + PANAL + volume + "/_data/rows"));
+        Eventually.awaitEqual("the rows", rows, () -> runOn("two", "xargs <" + PANAL_VOLUMES + volume + "/_data/rows"));
     }
 
     private static void assertRefused(ProcessResult ran, String... words) {
@@ -124,7 +124,7 @@ class CarryIT {
         createDockerVolumes("two", "shop_db");
         runOn("two", "docker run -d --name db --network none -v shop_db:/data " + image + " sleep 100000");
         String identity = "stat -c '%%i %%u %%a' %sshop_db/_data/{.,rows}";
-        String before = runOn("two", "chown -R 70 " + DOCKER + "shop_db/_data; " + identity.formatted(DOCKER));
+        String before = runOn("two", "chown -R 70 " + DOCKER_VOLUMES + "shop_db/_data; " + identity.formatted(DOCKER_VOLUMES));
         awaitRefusal("shop_db", "one and two");
 
         assertRefused(deploy.get(), "`panal volume carry --node NODE shop_db`");
@@ -136,7 +136,7 @@ class CarryIT {
         assertThat(panal("volume carry --node two shop_db").requireSuccess()).isEqualTo("Volume shop_db is now in Panal on two.");
         deploy.get().requireSuccess();
         awaitRows("shop_db", "two panal");
-        assertThat(runOn("two", identity.formatted(PANAL))).isEqualTo(before);
+        assertThat(runOn("two", identity.formatted(PANAL_VOLUMES))).isEqualTo(before);
         assertRefused(place.runInside("two", "docker start db"), "no such file");
         assertThat(panal("volume carry --node two shop_db").requireSuccess()).contains("already");
         assertRefused(panal("volume carry --node one shop_db"), "Panal has volume shop_db on two");
@@ -148,8 +148,8 @@ class CarryIT {
         assertThat(panal("volume ls").requireSuccess()).containsPattern("shop_db +No node");
         assertRefused(deploy.get(), "`panal volume carry --node NODE shop_db`");
         assertRefused(place.docker("two", "run", "-v", "shop_db:/data", image, "true"), "panal volume carry shop_db");
-        Eventually.awaitEqual("the standby's files", "", () -> runOn("one", "ls " + PANAL + ".incoming"));
-        runOn("one", "test ! -e " + PANAL + "shop_db");
+        Eventually.awaitEqual("the standby's files", "", () -> runOn("one", "ls " + PANAL_VOLUMES + ".incoming"));
+        runOn("one", "test ! -e " + PANAL_VOLUMES + "shop_db");
         assertThat(panal("volume carry --back --node two shop_db").requireSuccess()).contains("already");
         runOn("two", "docker start db; docker exec db sh -c 'echo docker >>/data/rows'; docker rm -f db");
 
@@ -170,7 +170,7 @@ class CarryIT {
         createService("named", "--mode global --mount src=of-{{.Node.Hostname}},dst=/data")
                 .requireSuccess();
         awaitTasks("named", "`panal volume carry of-two`");
-        runOn("two", "test ! -e " + PANAL + "of-two");
+        runOn("two", "test ! -e " + PANAL_VOLUMES + "of-two");
 
         place.panal("two", "volume", "carry", "logs", "of-two").requireSuccess();
         awaitTasks("named", "two:Running");
@@ -206,11 +206,11 @@ class CarryIT {
                 .requireSuccess();
         awaitTasks("cache", "two:Running");
         panal("service rm cache").requireSuccess();
-        runOn("two", "echo panal >>" + PANAL + "cache/_data/rows");
+        runOn("two", "echo panal >>" + PANAL_VOLUMES + "cache/_data/rows");
 
         assertRefused(panal("volume carry cache"), "nothing is overwritten");
         Eventually.untilAsserted(() -> assertRefused(panal("volume carry --back cache"), "nothing is overwritten"));
-        assertThat(runOn("two", "cat {%s,%s}cache/_data/rows".formatted(DOCKER, PANAL)))
+        assertThat(runOn("two", "cat {%s,%s}cache/_data/rows".formatted(DOCKER_VOLUMES, PANAL_VOLUMES)))
                 .isEqualTo("two\npanal");
     }
 
@@ -230,8 +230,8 @@ class CarryIT {
                 .isEqualTo("row");
         panal("volume carry --back --node two found").requireSuccess();
         assertThat(place.docker("two", "start", "reader").status()).isNotZero();
-        runOn("two", "test ! -e " + PANAL + "found/_data");
-        assertThat(runOn("two", "docker volume prune -f >&2; cat " + DOCKER + "found/_data/rows"))
+        runOn("two", "test ! -e " + PANAL_VOLUMES + "found/_data");
+        assertThat(runOn("two", "docker volume prune -f >&2; cat " + DOCKER_VOLUMES + "found/_data/rows"))
                 .isEqualTo("row");
     }
 
@@ -242,7 +242,7 @@ class CarryIT {
                 docker volume create -o type=tmpfs -o device=tmpfs share
                 docker run -d --name user --network none -v share:/share -v %1$sbound/_data:/data %3$s sleep 100000
                 docker exec user touch /share/file
-                mkdir -p %2$sfar; mount -t tmpfs tmpfs %2$sfar""".formatted(DOCKER, PANAL, image));
+                mkdir -p %2$sfar; mount -t tmpfs tmpfs %2$sfar""".formatted(DOCKER_VOLUMES, PANAL_VOLUMES, image));
 
         assertRefused(
                 panal("volume carry far bound absent"), "different file systems", "has it mounted", "has no files");
@@ -251,7 +251,7 @@ class CarryIT {
                 .requireSuccess();
         awaitTasks("share", "two:Running");
         panal("service rm share").requireSuccess();
-        runOn("two", "docker rm -f user; cat " + DOCKER + "{far,bound}/_data/rows");
+        runOn("two", "docker rm -f user; cat " + DOCKER_VOLUMES + "{far,bound}/_data/rows");
         assertRefused(panal("volume carry share"), "nothing to carry");
     }
 
@@ -263,7 +263,7 @@ class CarryIT {
                 daemon=$(grep -lx java /proc/[0-9]*/comm | cut -d/ -f3 | sort -n | head -1)
                 touch /run/armed
                 until [ -e %smany0/docker ]; do sleep 0.002; done
-                kill -KILL $daemon""".formatted(PANAL);
+                kill -KILL $daemon""".formatted(PANAL_VOLUMES);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<String> killed = threads.submit(() -> runOn("two", killer));
             Eventually.untilAsserted(() -> runOn("two", "test -e /run/armed"));
@@ -271,11 +271,11 @@ class CarryIT {
             killed.get();
             awaitWorker();
 
-            for (String side : List.of(PANAL, DOCKER)) {
-                String line = "volume carry --node two " + (side.equals(DOCKER) ? "--back " : "") + names;
+            for (String side : List.of(PANAL_VOLUMES, DOCKER_VOLUMES)) {
+                String line = "volume carry --node two " + (side.equals(DOCKER_VOLUMES) ? "--back " : "") + names;
                 Future<ProcessResult> rival = threads.submit(() -> panal(line));
-                String said = panal(line).requireSuccess() + "\n" + rival.get().requireSuccess();
-                assertThat(said.lines().filter(each -> each.contains("is now")))
+                String output = panal(line).requireSuccess() + "\n" + rival.get().requireSuccess();
+                assertThat(output.lines().filter(outputLine -> outputLine.contains("is now")))
                         .isNotEmpty()
                         .doesNotHaveDuplicates();
                 assertThat(runOn("two", "cat " + side + "many*/_data/rows").lines())
@@ -306,8 +306,8 @@ class CarryIT {
         } finally {
             docker.start(place, "one");
         }
-        runOn("one", "test ! -e " + DOCKER + "late/_data");
+        runOn("one", "test ! -e " + DOCKER_VOLUMES + "late/_data");
         panal("volume carry --back --node self late").requireSuccess();
-        assertThat(runOn("one", "cat " + DOCKER + "late/_data/rows")).isEqualTo("one");
+        assertThat(runOn("one", "cat " + DOCKER_VOLUMES + "late/_data/rows")).isEqualTo("one");
     }
 }

@@ -115,8 +115,8 @@ final class Cluster implements AutoCloseable {
     }
 
     /// A manager other than this one.
-    static String otherManager(String than) {
-        return MANAGERS.stream().filter(name -> !name.equals(than)).findFirst().orElseThrow();
+    static String otherManager(String excluded) {
+        return MANAGERS.stream().filter(name -> !name.equals(excluded)).findFirst().orElseThrow();
     }
 
     /// Waits until every manager reports all nodes as ready and all managers as reachable.

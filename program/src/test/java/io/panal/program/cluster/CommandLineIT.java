@@ -36,22 +36,22 @@ class CommandLineIT {
 
     private static final String MANAGER = "manager-1";
     private static final String SERVICE = "beside";
-    private static final String EVERYWHERE = "beside-all";
+    private static final String GLOBAL_SERVICE = "beside-all";
 
     /// The version of the client whose output was recorded.
-    private static final int RECORDED = 28;
+    private static final int RECORDED_CLIENT_VERSION = 28;
 
     /// Ignores matches inside templates.
-    private static final String BETWEEN_WORDS = " (?![^{]*}})";
+    private static final String ARGUMENT_SEPARATOR = " (?![^{]*}})";
 
     private final Cluster cluster;
     private final MachineFixture place;
-    private final boolean isOld;
+    private final boolean isOldClient;
 
     CommandLineIT(Cluster cluster) {
         this.cluster = cluster;
         this.place = cluster.place();
-        this.isOld = isOldClient();
+        this.isOldClient = isOldClient();
     }
 
     @BeforeAll
@@ -65,10 +65,10 @@ class CommandLineIT {
                         + " --stop-grace-period 1s --health-cmd true --health-interval 5s --publish %d:80 %s sh -c";
         cluster.docker(words(create.formatted(SERVICE, cluster.allocatePort(), image), script))
                 .requireSuccess();
-        cluster.docker(words("service create -d --mode global --name %s %s sh -c".formatted(EVERYWHERE, image), script))
+        cluster.docker(words("service create -d --mode global --name %s %s sh -c".formatted(GLOBAL_SERVICE, image), script))
                 .requireSuccess();
         cluster.awaitRunning(SERVICE, 2);
-        cluster.awaitRunning(EVERYWHERE, Cluster.MACHINES.size());
+        cluster.awaitRunning(GLOBAL_SERVICE, Cluster.MACHINES.size());
         place.panal(MANAGER, "service", "update", "-d", "--env-add", "C=3", SERVICE)
                 .requireSuccess();
         Eventually.awaitEqual(
@@ -83,11 +83,11 @@ class CommandLineIT {
     @AfterAll
     void remove() {
         cluster.removeService(SERVICE);
-        cluster.removeService(EVERYWHERE);
+        cluster.removeService(GLOBAL_SERVICE);
     }
 
     private static String[] words(String line, String... more) {
-        String[] first = line.split(BETWEEN_WORDS);
+        String[] first = line.split(ARGUMENT_SEPARATOR);
         return Stream.concat(Stream.of(first), Stream.of(more)).toArray(String[]::new);
     }
 
@@ -202,7 +202,7 @@ class CommandLineIT {
         Eventually.untilAsserted(() -> {
             ProcessResult docker = place.docker(MANAGER, words);
             ProcessResult panal = place.panal(MANAGER, words);
-            if (isOld) {
+            if (isOldClient) {
                 assertThat(panal.isSuccess()).isEqualTo(docker.isSuccess());
                 return;
             }
@@ -215,7 +215,7 @@ class CommandLineIT {
     private boolean isOldClient() {
         String version = place.docker(MANAGER, "version", "--format", "{{.Client.Version}}")
                 .requireSuccess();
-        return Integer.parseInt(version.strip().replaceAll("\\..*", "")) < RECORDED;
+        return Integer.parseInt(version.strip().replaceAll("\\..*", "")) < RECORDED_CLIENT_VERSION;
     }
 
     /// Docker's output with panal's name.
@@ -255,7 +255,7 @@ class CommandLineIT {
                         "bash",
                         "-c",
                         "'%s' service logs -f %s | true; echo ${PIPESTATUS[0]}"
-                                .formatted(place.launcher(), EVERYWHERE)));
+                                .formatted(place.launcher(), GLOBAL_SERVICE)));
 
         assertThat(ran.out().lines().toList()).containsExactly("141");
         assertThat(ran.err()).doesNotContain("Exception", "\tat ");

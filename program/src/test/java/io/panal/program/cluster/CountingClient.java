@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /// Writes numbered rows to an application all the time, and counts its failed requests and lost rows.
 final class CountingClient implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(300);
-    private static final int MOST_ROWS = 5000;
+    private static final int ROWS_MAX = 5000;
 
     private final Supplier<List<String>> stored;
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -27,7 +27,7 @@ final class CountingClient implements AutoCloseable {
     CountingClient(IntFunction<ProcessResult> request, Supplier<List<String>> stored) {
         this.stored = stored;
         thread = Thread.ofPlatform().daemon().start(() -> {
-            for (int row = 1; row <= MOST_ROWS && !isClosed; row++) {
+            for (int row = 1; row <= ROWS_MAX && !isClosed; row++) {
                 ProcessResult ran = request.apply(row);
                 boolean _ = ran.isSuccess() ? acknowledged.add(Integer.toString(row)) : failures.add(ran.output());
                 LockSupport.parkNanos(PAUSE.toNanos());

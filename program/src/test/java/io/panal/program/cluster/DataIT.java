@@ -57,10 +57,10 @@ class DataIT {
         create("--env", "COLOUR=blue", "--config", "source=" + name + ",target=/said", "--secret", name);
         cluster.awaitRunning(name, 1);
 
-        String said = name + ".1 on worker-1 is blue";
+        String expectedContent = name + ".1 on worker-1 is blue";
         assertThat(place.docker("worker-1", "exec", container(), "cat", "/said", "/run/secrets/" + name)
                         .requireSuccess())
-                .isEqualTo(said + said);
+                .isEqualTo(expectedContent + expectedContent);
 
         Files.writeString(text, "{{range .Networks}}");
         assertThat(cluster.docker("config", "create", "--template-driver", "golang", name + "-2", text.toString())
@@ -126,13 +126,13 @@ class DataIT {
 
         create("--mount", "type=volume,source=" + name + ",target=/kept,volume-driver=nosuch");
         Eventually.untilAsserted(() -> assertThat(taskStateAndError()).startsWith("Pending").contains("missing plugin on "));
-        for (String asked : List.of("volume-driver=nosuch", "volume-opt=type=nfs")) {
+        for (String mountOption : List.of("volume-driver=nosuch", "volume-opt=type=nfs")) {
             assertThat(place.docker(
                                     "worker-1",
                                     "run",
                                     "--rm",
                                     "--mount",
-                                    "type=volume,source=%s-here,target=/kept,%s".formatted(name, asked),
+                                    "type=volume,source=%s-here,target=/kept,%s".formatted(name, mountOption),
                                     cluster.image("busybox"),
                                     "true")
                             .err())

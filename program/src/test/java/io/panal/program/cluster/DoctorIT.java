@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DoctorIT {
     private static final String BROKEN = "worker-1";
     private static final String STOPPED = "worker-2";
-    private static final String WELL = "The networks of 5 nodes have no differences.";
+    private static final String HEALTHY_OUTPUT = "The networks of 5 nodes have no differences.";
 
     private final Cluster cluster;
     private final MachineFixture place;
@@ -40,7 +40,7 @@ class DoctorIT {
     }
 
     private void awaitNoDifferences(String machine) {
-        Eventually.untilAsserted(() -> assertThat(doctor(machine).requireSuccess().strip()).isEqualTo(WELL));
+        Eventually.untilAsserted(() -> assertThat(doctor(machine).requireSuccess().strip()).isEqualTo(HEALTHY_OUTPUT));
     }
 
     private String loggedRepairCount() {
@@ -57,14 +57,14 @@ class DoctorIT {
             for o in /run/panal/network/overlays/*-*; do nsenter --net=$o ip link del vx0; done | interface vx0 | missing | panal
             """)
     void networkDamageOnOneNodeIsReportedOnAnotherAndRepaired(String command, String what, String found, String expected) {
-        String asked = Cluster.otherManager(cluster.leader());
-        awaitNoDifferences(asked);
+        String manager = Cluster.otherManager(cluster.leader());
+        awaitNoDifferences(manager);
         String before = loggedRepairCount();
         ProcessResult seen = Eventually.awaitMatch(
                 "what differs",
                 () -> {
                     place.runInside(BROKEN, command);
-                    return doctor(asked, "--format", "json", "--node", BROKEN);
+                    return doctor(manager, "--format", "json", "--node", BROKEN);
                 },
                 ran -> ran.out().contains("\"What\":\"%s\"".formatted(what)));
         assertThat(seen.isSuccess()).isFalse();
@@ -73,20 +73,20 @@ class DoctorIT {
                         "\"Node\":\"%s\"".formatted(BROKEN),
                         "\"Found\":\"%s\"".formatted(found),
                         "\"Wanted\":\"%s".formatted(expected));
-        awaitNoDifferences(asked);
+        awaitNoDifferences(manager);
         assertThat(loggedRepairCount()).isNotEqualTo(before);
     }
 
     @Test
     void aNodeThatIsDownIsNamedAndTheOthersAreStillCompared() {
-        String asked = cluster.leader();
+        String leader = cluster.leader();
         place.machine("kill", STOPPED).requireSuccess();
         Eventually.untilAsserted(() -> {
-            ProcessResult ran = doctor(asked);
+            ProcessResult ran = doctor(leader);
             assertThat(ran.isSuccess()).isFalse();
             assertThat(ran.err()).contains("node " + STOPPED + " did not respond: it is down");
         });
-        assertThat(doctor(asked, "--node", BROKEN, "--node", "self").requireSuccess().strip())
+        assertThat(doctor(leader, "--node", BROKEN, "--node", "self").requireSuccess().strip())
                 .isEqualTo("The networks of 2 nodes have no differences.");
     }
 

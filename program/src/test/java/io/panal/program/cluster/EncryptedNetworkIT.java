@@ -11,7 +11,7 @@ class EncryptedNetworkIT {
     private static final String NAME = "encrypted";
     private static final String CALLER = "encrypted-caller";
     /// A connection that prints every second how many answers it has got.
-    private static final String TALK =
+    private static final String ECHO_CLIENT_SCRIPT =
             "while sleep 1; do echo beat; done | nc %s 7000 | while read word; do echo $word; done";
 
     private final Cluster cluster;
@@ -35,7 +35,7 @@ class EncryptedNetworkIT {
         cluster.docker("network", "create", "-d", "overlay", "--opt", "encrypted", NAME)
                 .requireSuccess();
         createService(NAME, "worker-1", "while true; do nc -l -p 7000 -e cat; done");
-        createService(CALLER, "worker-2", TALK.formatted(NAME));
+        createService(CALLER, "worker-2", ECHO_CLIENT_SCRIPT.formatted(NAME));
         awaitMoreEchoes();
 
         assertThat(place.runInside("worker-1", "cat /proc/net/udp").out()).contains(":12B6 ");

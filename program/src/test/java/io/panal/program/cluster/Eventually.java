@@ -17,15 +17,15 @@ final class Eventually {
 
     private Eventually() {}
 
-    static void awaitEqual(String what, String expected, Supplier<String> look) {
-        String seen = pollUntil(look, expected::equals);
-        assertThat(seen).as(what).isEqualTo(expected);
+    static void awaitEqual(String description, String expected, Supplier<String> probe) {
+        String seen = pollUntil(probe, expected::equals);
+        assertThat(seen).as(description).isEqualTo(expected);
     }
 
     /// @return the first value that fulfils the condition
-    static <T> T awaitMatch(String what, Supplier<T> look, Predicate<T> matches) {
-        T seen = pollUntil(look, matches);
-        assertThat(seen).as(what).matches(matches, "comes true in " + TIMEOUT.toSeconds() + " s");
+    static <T> T awaitMatch(String description, Supplier<T> probe, Predicate<T> matches) {
+        T seen = pollUntil(probe, matches);
+        assertThat(seen).as(description).matches(matches, "comes true in " + TIMEOUT.toSeconds() + " s");
         return seen;
     }
 
@@ -48,12 +48,12 @@ final class Eventually {
         };
     }
 
-    private static <T> T pollUntil(Supplier<T> look, Predicate<T> matches) {
+    private static <T> T pollUntil(Supplier<T> probe, Predicate<T> matches) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        T seen = look.get();
+        T seen = probe.get();
         while (!matches.test(seen) && System.nanoTime() < deadline) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            seen = look.get();
+            seen = probe.get();
         }
         return seen;
     }

@@ -53,7 +53,7 @@ class FaultIT {
                 "another leader",
                 () -> place.panal(other, "node", "ls", "--format", "{{.Hostname}} {{.ManagerStatus}}")
                         .out(),
-                said -> said.contains(" Leader") && !said.contains(leader + " Leader"));
+                output -> output.contains(" Leader") && !output.contains(leader + " Leader"));
         assertThat(place.docker(other, "service", "inspect", "--format", "{{.Spec.Name}}", NAME)
                         .requireSuccess())
                 .isEqualTo(NAME);
@@ -96,8 +96,8 @@ class FaultIT {
             List<Future<ProcessResult>> running = requests.stream().map(four::submit).toList();
             begun.await();
             place.runInside(leader, signalDaemonScript("KILL")).requireSuccess();
-            for (Future<ProcessResult> each : running) {
-                each.get().requireSuccess();
+            for (Future<ProcessResult> request : running) {
+                request.get().requireSuccess();
             }
         }
         List<String> made = cluster.docker("config", "ls", "--filter", "name=burst-", "--format", "{{.Name}}")
@@ -154,24 +154,24 @@ class FaultIT {
     @Test
     void aFollowerThatReceivesNoPacketsDoesNotDeposeTheLeader() {
         String leader = cluster.leader();
-        String deaf = Cluster.otherManager(leader);
+        String follower = Cluster.otherManager(leader);
         String term = "grep -h ^term= /var/lib/panal/swarm/raft/log/*/current/raft-meta";
         String before = place.runInside(leader, term).requireSuccess();
         String rules = "add table inet cut; add chain inet cut in { type filter hook input priority 0; };"
                 + " add rule inet cut in iifname eth0 drop";
-        place.runInside(deaf, "nft '%s'".formatted(rules)).requireSuccess();
+        place.runInside(follower, "nft '%s'".formatted(rules)).requireSuccess();
         try {
             Eventually.awaitMatch(
                     "the follower's opinion",
-                    () -> place.docker(deaf, "info", "--format", "{{.Swarm.Error}}")
+                    () -> place.docker(follower, "info", "--format", "{{.Swarm.Error}}")
                             .out(),
-                    said -> said.contains("does not have a leader"));
+                    output -> output.contains("does not have a leader"));
         } finally {
-            place.runInside(deaf, "nft delete table inet cut").requireSuccess();
+            place.runInside(follower, "nft delete table inet cut").requireSuccess();
         }
 
-        Eventually.untilAsserted(() -> place.panal(deaf, "node", "ls").requireSuccess());
-        assertThat(place.runInside(deaf, term).requireSuccess()).isEqualTo(before);
+        Eventually.untilAsserted(() -> place.panal(follower, "node", "ls").requireSuccess());
+        assertThat(place.runInside(follower, term).requireSuccess()).isEqualTo(before);
         assertThat(cluster.leader()).isEqualTo(leader);
     }
 

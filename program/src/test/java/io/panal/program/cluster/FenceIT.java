@@ -166,17 +166,17 @@ class FenceIT {
     }
 
     private void assertSuccessorHasAllRows(String lost) {
-        String asked = others(lost).getFirst();
-        Eventually.untilAsserted(() -> assertThat(databaseNode(asked)).isNotEqualTo(lost));
+        String manager = others(lost).getFirst();
+        Eventually.untilAsserted(() -> assertThat(databaseNode(manager)).isNotEqualTo(lost));
         runOn(lost, "! pgrep -x -r D,R,S postgres");
-        assertAllRows(asked);
+        assertAllRows(manager);
     }
 
-    private void assertAllRows(String asked) {
+    private void assertAllRows(String manager) {
         int before = committed.size();
         Eventually.awaitMatch("new rows", committed::size, now -> now > before + 10);
         Set<String> missing = new TreeSet<>(committed);
-        Eventually.untilAsserted(() -> query(databaseNode(asked), "select id from orders").forEach(missing::remove));
+        Eventually.untilAsserted(() -> query(databaseNode(manager), "select id from orders").forEach(missing::remove));
         assertThat(missing).as("committed rows that are missing").isEmpty();
     }
 
@@ -203,9 +203,9 @@ class FenceIT {
         }
     }
 
-    private String tasks(String asked) {
+    private String tasks(String manager) {
         return place.panal(
-                        asked,
+                        manager,
                         "service",
                         "ps",
                         "--no-trunc",
@@ -215,8 +215,8 @@ class FenceIT {
                 .output();
     }
 
-    private String databaseNode(String asked) {
-        String tasks = tasks(asked);
+    private String databaseNode(String manager) {
+        String tasks = tasks(manager);
         return ThreeManagers.MACHINES.stream()
                 .filter(machine -> tasks.contains(machine + " Running Running"))
                 .findFirst()

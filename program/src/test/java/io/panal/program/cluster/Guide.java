@@ -43,8 +43,8 @@ final class Guide {
 
     private static final String BEGIN = "=== output";
     private static final String END = "=== end";
-    private static final Pattern PRINTED = Pattern.compile("(?s)" + BEGIN + "\n(.*?)" + END);
-    private static final Pattern SHOWN = Pattern.compile("(```sh\n(?:(?!```).*\n)+```\n\n```text\n)((?:(?!```).*\n)*)");
+    private static final Pattern ACTUAL_OUTPUT = Pattern.compile("(?s)" + BEGIN + "\n(.*?)" + END);
+    private static final Pattern DOCUMENTED_OUTPUT = Pattern.compile("(```sh\n(?:(?!```).*\n)+```\n\n```text\n)((?:(?!```).*\n)*)");
     private static final Pattern TABLE_HEAD = Pattern.compile("[A-Z][A-Z ]+ {3}[A-Z ]+");
     private static final Pattern HIDDEN_EXPECTATION = Pattern.compile("<!-- test: line (\\d+) (shows .*) -->");
     private static final int SHOWN_LINES_MAX = 28;
@@ -75,8 +75,8 @@ final class Guide {
     }
 
     /// @param document a page in Markdown
-    /// @param adapted changes each command for the place where it runs
-    static String script(List<String> document, Path home, UnaryOperator<String> adapted) {
+    /// @param adapter changes each command for the place where it runs
+    static String script(List<String> document, Path home, UnaryOperator<String> adapter) {
         assertThat(document).as("read the page with Guide.read").noneMatch(HIDDEN_EXPECTATION.asMatchPredicate());
 List<String> script = new ArrayList<>(PRELUDE.lines().toList());
         script.add("cd '%s'".formatted(home));
@@ -86,7 +86,7 @@ List<String> script = new ArrayList<>(PRELUDE.lines().toList());
                 int end =
                         start + 1 + document.subList(start + 1, document.size()).indexOf("```");
                 List<String> lines =
-                        document.subList(start + 1, end).stream().map(adapted).toList();
+                        document.subList(start + 1, end).stream().map(adapter).toList();
                 boolean hasOutput =
                         end + 2 < document.size() && document.get(end + 2).equals("```text");
                 script.addAll(translateBlock(fence, lines, hasOutput));
@@ -101,12 +101,12 @@ List<String> script = new ArrayList<>(PRELUDE.lines().toList());
     ///
     /// @param printed by the page's scripts, in their order
     static void compare(Path page, String printed) throws IOException {
-        Iterator<List<String>> outputs = PRINTED.matcher(printed)
+        Iterator<List<String>> outputs = ACTUAL_OUTPUT.matcher(printed)
                 .results()
                 .map(output -> abbreviate(output.group(1)))
                 .iterator();
         boolean rewrites = Boolean.getBoolean("panal.rewrite");
-        String rewritten = SHOWN.matcher(Files.readString(page)).replaceAll(block -> {
+        String rewritten = DOCUMENTED_OUTPUT.matcher(Files.readString(page)).replaceAll(block -> {
             List<String> output = outputs.next();
             if (!rewrites) {
                 assertThat(block.group(2)).as("an output in %s", page).isNotEmpty();
@@ -162,17 +162,17 @@ List<String> script = new ArrayList<>(PRELUDE.lines().toList());
         String command = hash < 0 ? line : line.substring(0, hash).stripTrailing();
         String comment = hash < 0 ? "" : line.substring(hash + 3);
         String quoted = shellQuote(command);
-        String told = command;
+        String checkedCommand = command;
         if (comment.startsWith("refused:") || comment.startsWith("fails:")) {
-            told = "refused " + quoted;
+            checkedCommand = "refused " + quoted;
         } else if (comment.startsWith("once ")) {
-            told = "once " + quoted;
+            checkedCommand = "once " + quoted;
         } else if (comment.startsWith("shows ")) {
-            told = "shows %s %s".formatted(shellQuote(comment.substring("shows ".length())), quoted);
+            checkedCommand = "shows %s %s".formatted(shellQuote(comment.substring("shows ".length())), quoted);
         }
         // Do not print lines inside a loop; the loop prints them.
         boolean isWhole = !command.startsWith(" ") && !command.startsWith("done");
-        return isWhole ? List.of("echo " + shellQuote("$ " + command), told) : List.of(told);
+        return isWhole ? List.of("echo " + shellQuote("$ " + command), checkedCommand) : List.of(checkedCommand);
     }
 
     private static String shellQuote(String words) {

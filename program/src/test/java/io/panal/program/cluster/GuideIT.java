@@ -20,9 +20,9 @@ class GuideIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
     /// The page's block of the lab's own commands, which [LabIT] runs.
-    private static final String WHOLE_LAB = "```sh\n(panal lab( status| stop| start| rm)? +#.*\n){5}```";
+    private static final String LAB_COMMANDS_BLOCK = "```sh\n(panal lab( status| stop| start| rm)? +#.*\n){5}```";
     /// Commands that may be repeated.
-    private static final Pattern REPEATABLE = Pattern.compile(
+    private static final Pattern IDEMPOTENT_COMMAND = Pattern.compile(
             "docker ((node|service) (ls|ps|inspect|logs)|swarm join-token|node (update|promote|demote))\\b.*");
 
     private final MachineFixture place = MachineFixture.make();
@@ -37,7 +37,7 @@ class GuideIT {
     @Test
     void theLabPageWorksWithBothDockerAndPanal() throws IOException {
         List<String> page = Guide.read(LAB)
-                .replaceFirst(WHOLE_LAB, "")
+                .replaceFirst(LAB_COMMANDS_BLOCK, "")
                 .lines()
                 .flatMap(line -> clientVariants(line).stream())
                 .toList();
@@ -68,7 +68,7 @@ class GuideIT {
             return List.of(line);
         }
         String command = line.replaceAll("\\bdocker (?!swarm-)", "panal ");
-        if (REPEATABLE.matcher(line).matches()) {
+        if (IDEMPOTENT_COMMAND.matcher(line).matches()) {
             return List.of(line, command);
         }
         isTurnOfDocker = !isTurnOfDocker;

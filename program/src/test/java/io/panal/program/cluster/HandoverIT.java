@@ -14,12 +14,12 @@ class HandoverIT {
     private static final String NAME = "handover";
     private static final String CALLER = "handover-caller";
     /// An entry node that also runs tasks.
-    private static final String DRAINED = "worker-1";
+    private static final String DRAINED_NODE = "worker-1";
 
     /// An updated task needs a second before it listens, and has no health check.
     private static final String SERVE = "test -z \"$STEP\" || sleep 1; exec nginx -g 'daemon off;'";
 
-    private static final String ASK = "while sleep 0.02; do "
+    private static final String REQUEST_LOOP = "while sleep 0.02; do "
             + "if wget -q -O /dev/null http://handover/; then echo asked; else echo failed; fi; done";
 
     private final Cluster cluster;
@@ -54,7 +54,7 @@ class HandoverIT {
             awaitUpdate("rollback_completed");
             setAvailability("drain");
             Eventually.untilAsserted(
-                    () -> assertThat(cluster.panal("node", "ps", "--filter", "desired-state=running", "-q", DRAINED)
+                    () -> assertThat(cluster.panal("node", "ps", "--filter", "desired-state=running", "-q", DRAINED_NODE)
                                     .requireSuccess())
                             .isEmpty());
             Eventually.awaitEqual("tasks elsewhere", "4", this::runningTaskCount);
@@ -65,15 +65,15 @@ class HandoverIT {
 
         assertThat(requests.failures()).isEmpty();
         assertThat(requests.requestCount()).isGreaterThan(100);
-        List<String> asked = cluster.docker("service", "logs", "--raw", CALLER)
+        List<String> callerLog = cluster.docker("service", "logs", "--raw", CALLER)
                 .requireSuccess()
                 .lines()
                 .toList();
-        assertThat(asked).hasSizeGreaterThan(20).containsOnly("asked");
+        assertThat(callerLog).hasSizeGreaterThan(20).containsOnly("asked");
     }
 
     private void setAvailability(String availability) {
-        cluster.docker("node", "update", "--availability", availability, DRAINED)
+        cluster.docker("node", "update", "--availability", availability, DRAINED_NODE)
                 .requireSuccess();
     }
 
@@ -118,11 +118,11 @@ class HandoverIT {
                         "--stop-grace-period",
                         "1s",
                         "--constraint",
-                        "node.hostname!=" + DRAINED,
+                        "node.hostname!=" + DRAINED_NODE,
                         cluster.image("busybox"),
                         "sh",
                         "-c",
-                        ASK)
+                        REQUEST_LOOP)
                 .requireSuccess();
         cluster.awaitRunning(CALLER, 1);
         Eventually.untilAsserted(() -> assertThat(

@@ -33,7 +33,7 @@ class HttpsIT {
     private static final String HAPROXY = "pgrep -f '[-]db -f /run/panal/https/haproxy'";
 
     private final MachineFixture place = MachineFixture.make();
-    private final Path root = place.storage().resolve("root.pem");
+    private final Path rootCaFile = place.storage().resolve("root.pem");
     private Path programs;
 
     @BeforeAll
@@ -63,7 +63,7 @@ class HttpsIT {
         }
         create("web", "--replicas=2 --label=io.panal.https=web.test:8080").requireSuccess();
         Files.writeString(
-                root,
+                rootCaFile,
                 Eventually.awaitMatch("the root", () -> panal("route ca"), ProcessResult::isSuccess)
                         .out());
         awaitResponse("web.test", "/", "\"name\":\"web\"");
@@ -98,14 +98,14 @@ class HttpsIT {
                         .formatted(name, options, Commands.require("node")));
     }
 
-    private ProcessResult curl(String machine, Path authority, String url, String... options) {
+    private ProcessResult curl(String machine, Path caFile, String url, String... options) {
         List<String> words = new ArrayList<>(List.of(
                 "curl",
                 "-sS",
                 "--max-time",
                 "30",
                 "--cacert",
-                authority.toString(),
+                caFile.toString(),
                 "--connect-to",
                 "::%s:".formatted(place.address(machine)),
                 url));
@@ -114,13 +114,13 @@ class HttpsIT {
     }
 
     private void awaitResponse(String host, String path, String part) {
-        awaitResponse(root, "https://" + host + path, part);
+        awaitResponse(rootCaFile, "https://" + host + path, part);
     }
 
-    private void awaitResponse(Path authority, String url, String part) {
+    private void awaitResponse(Path caFile, String url, String part) {
         for (String machine : MACHINES) {
             Eventually.untilAsserted(() ->
-                    assertThat(curl(machine, authority, url).output()).as(machine).contains(part));
+                    assertThat(curl(machine, caFile, url).output()).as(machine).contains(part));
         }
     }
 
@@ -131,12 +131,12 @@ class HttpsIT {
     @Test
     void everyNodeRedirectsToHttpsAndForwardsTheClientAddress() {
         for (String machine : MACHINES) {
-            assertThat(curl(machine, root, "http://web.test/a?b", "-w", "%{http_code} %{redirect_url}")
+            assertThat(curl(machine, rootCaFile, "http://web.test/a?b", "-w", "%{http_code} %{redirect_url}")
                             .requireSuccess())
                     .isEqualTo("308 https://web.test/a?b");
             assertThat(curl(
                                     machine,
-                                    root,
+                                    rootCaFile,
                                     "https://web.test/seen?token=1",
                                     "-w",
                                     " HTTP/%{http_version}",
@@ -154,8 +154,8 @@ class HttpsIT {
                     .contains("\"x-forwarded-for\":\"%s\"".formatted(place.host()), "\"x-forwarded-proto\":\"https\"")
                     .doesNotContain("203.0.113.9")
                     .endsWith("HTTP/2");
-            assertThat(curl(machine, root, "https://other.test/").isSuccess()).isFalse();
-            assertThat(curl(machine, root, "http://other.test/").requireSuccess()).isEqualTo("No route has this name.");
+            assertThat(curl(machine, rootCaFile, "https://other.test/").isSuccess()).isFalse();
+            assertThat(curl(machine, rootCaFile, "http://other.test/").requireSuccess()).isEqualTo("No route has this name.");
             assertThat(place.runInside(machine, "ps -o user= -p $(%s -n)".formatted(HAPROXY))
                             .requireSuccess())
                     .isEqualTo("haproxy");
@@ -178,7 +178,7 @@ class HttpsIT {
             for (String type : List.of("application/octet-stream", "application/grpc")) {
                 String head = curl(
                                 machine,
-                                root,
+                                rootCaFile,
                                 "https://web.test/echo",
                                 "--data-binary",
                                 "@" + sent,
@@ -203,12 +203,12 @@ class HttpsIT {
                             "{ sleep 0.2; cat \"$0\"; } | curl -sS --http1.1 -T- -D- -o \"$1\" --cacert \"$2\" --connect-to ::$3: https://web.test/echo",
                             sent.toString(),
                             received.toString(),
-                            root.toString(),
+                            rootCaFile.toString(),
                             place.address(machine))
                     .requireSuccess();
             assertThat(heads).startsWith("HTTP/1.1 100").contains("HTTP/1.1 200");
             assertThat(Files.mismatch(sent, received)).isEqualTo(-1);
-            try (var client = new TlsClient(place.address(machine), "web.test", root)) {
+            try (var client = new TlsClient(place.address(machine), "web.test", rootCaFile)) {
                 client.send("GET", "/endless", "");
                 assertThat(client.read(13)).endsWith("first line");
             }
@@ -222,7 +222,7 @@ class HttpsIT {
         for (String machine : MACHINES) {
             assertThat(curl(
                                     machine,
-                                    root,
+                                    rootCaFile,
                                     "https://pay.test/drop",
                                     "-d",
                                     "x",
@@ -231,14 +231,14 @@ class HttpsIT {
                             .requireSuccess())
                     .endsWith("502 HTTP/2");
         }
-        assertThat(curl("a", root, "https://pay.test/drops").requireSuccess()).isEqualTo("3");
+        assertThat(curl("a", rootCaFile, "https://pay.test/drops").requireSuccess()).isEqualTo("3");
 
         MACHINES.forEach(machine -> place.docker(machine, "ps", "-q", "-f", "name=pay")
                 .requireSuccess()
                 .lines()
                 .forEach(id -> place.docker(machine, "kill", id).requireSuccess()));
         for (String machine : MACHINES) {
-            assertThat(curl(machine, root, "https://pay.test/").requireSuccess()).contains("no task");
+            assertThat(curl(machine, rootCaFile, "https://pay.test/").requireSuccess()).contains("no task");
         }
         docker("service rm pay").requireSuccess();
     }
@@ -248,14 +248,14 @@ class HttpsIT {
     void aDisconnectPropagatesBetweenClientAndTask() throws Exception {
         create("poll", "--label=io.panal.https=poll.test:8080").requireSuccess();
         awaitResponse("poll.test", "/held", "held 0");
-        assertThat(curl("c", root, "https://poll.test/cut").err()).contains("was not closed cleanly");
+        assertThat(curl("c", rootCaFile, "https://poll.test/cut").err()).contains("was not closed cleanly");
 
         Process client = new ProcessBuilder(
                         "curl",
                         "-d",
                         "x",
                         "--cacert",
-                        root.toString(),
+                        rootCaFile.toString(),
                         "--connect-to",
                         "::%s:".formatted(place.address("c")),
                         "https://poll.test/hold")
@@ -280,7 +280,7 @@ class HttpsIT {
                         chromium --headless --no-sandbox --disable-gpu --disable-background-networking --no-proxy-server \
                         --host-resolver-rules="MAP page.internal $2" --dump-dom http://page.internal/page""",
                                 place.storage().resolve("browser").toString(),
-                                root.toString(),
+                                rootCaFile.toString(),
                                 place.address("b"))
                         .requireSuccess())
                 .contains("<body>echo true h2</body>");
@@ -293,7 +293,7 @@ class HttpsIT {
         awaitResponse("web.test", "/api/x", "\"name\":\"api\",\"url\":\"/api/x\"");
         awaitResponse("web.test", "/apiary", "\"name\":\"web\"");
         awaitResponse("x.any.test", "/", "\"name\":\"api\"");
-        assertThat(curl("a", root, "https://web.test/api/../x", "--path-as-is").requireSuccess())
+        assertThat(curl("a", rootCaFile, "https://web.test/api/../x", "--path-as-is").requireSuccess())
                 .contains("two dots");
         assertThat(create("second", "--label=io.panal.https=WEB.test/api/:80").err())
                 .contains("route web.test/api is already in use by service 'api'");
@@ -328,7 +328,7 @@ class HttpsIT {
     private final class LoadGenerator implements AutoCloseable {
         private final List<Thread> threads = new ArrayList<>();
         private final List<String> failures = new CopyOnWriteArrayList<>();
-        private final AtomicInteger answered = new AtomicInteger();
+        private final AtomicInteger responseCount = new AtomicInteger();
         private volatile boolean isOver;
 
         LoadGenerator() {
@@ -339,12 +339,12 @@ class HttpsIT {
             }
         }
 
-        private void sendRequests(String address, String path, int each) {
+        private void sendRequests(String address, String path, int requestsPerConnection) {
             while (!isOver && failures.size() < 20) {
-                try (var client = new TlsClient(address, "web.test", root)) {
-                    for (int i = 0; i < each && !isOver && !client.isClosedByServer(); i++) {
+                try (var client = new TlsClient(address, "web.test", rootCaFile)) {
+                    for (int i = 0; i < requestsPerConnection && !isOver && !client.isClosedByServer(); i++) {
                         client.post(path);
-                        answered.incrementAndGet();
+                        responseCount.incrementAndGet();
                     }
                 } catch (IOException failed) {
                     failures.add("%s %s %s: %s".formatted(Instant.now(), address, path, failed));
@@ -357,7 +357,7 @@ class HttpsIT {
             isOver = true;
             Eventually.awaitMatch("the load ends", () -> threads.stream().noneMatch(Thread::isAlive), ended -> ended);
             assertThat(failures).isEmpty();
-            assertThat(answered).hasValueGreaterThan(100);
+            assertThat(responseCount).hasValueGreaterThan(100);
         }
     }
 
@@ -411,18 +411,18 @@ class HttpsIT {
     @Test
     void webSocketsSurviveNewRoutesARenewalAndRestartsOfDaemons() throws IOException {
         try (var _ = new LoadGenerator();
-                var older = new TlsClient(place.address("b"), "web.test", root).upgradeToWebSocket();
-                var newer = new TlsClient(place.address("c"), "web.test", root).upgradeToWebSocket()) {
+                var older = new TlsClient(place.address("b"), "web.test", rootCaFile).upgradeToWebSocket();
+                var newer = new TlsClient(place.address("c"), "web.test", rootCaFile).upgradeToWebSocket()) {
             Supplier<List<String>> processes = () -> MACHINES.stream()
                     .map(machine -> place.runInside(machine, HAPROXY + " -n").requireSuccess())
                     .toList();
             List<String> first = processes.get();
             create("one", "--replicas=0 --label=io.panal.https=one.test:80").requireSuccess();
             awaitResponse("one.test", "/", "no task");
-            X509Certificate previous = TlsClient.certificate(place.address("a"), "web.test", root);
+            X509Certificate previous = TlsClient.certificate(place.address("a"), "web.test", rootCaFile);
             panal("route renew https://web.test/").requireSuccess();
             for (String machine : MACHINES) {
-                Eventually.untilAsserted(() -> assertThat(TlsClient.certificate(place.address(machine), "web.test", root))
+                Eventually.untilAsserted(() -> assertThat(TlsClient.certificate(place.address(machine), "web.test", rootCaFile))
                         .isNotEqualTo(previous));
             }
             restartDaemon("b", "KILL");
@@ -433,8 +433,8 @@ class HttpsIT {
             assertThat(processes.get()).as("none of this needs a reload").isEqualTo(first);
 
             List<TlsClient> kept = List.of(
-                    new TlsClient(place.address("b"), "web.test", root),
-                    new TlsClient(place.address("c"), "web.test", root));
+                    new TlsClient(place.address("b"), "web.test", rootCaFile),
+                    new TlsClient(place.address("c"), "web.test", rootCaFile));
             for (TlsClient client : kept) {
                 client.post("/slow=0");
             }
@@ -444,7 +444,7 @@ class HttpsIT {
                     .collect(Collectors.toMap(
                             machine -> machine,
                             machine -> CompletableFuture.supplyAsync(
-                                    () -> curl(machine, root, "https://long.test/hold", "-d", "x", "-m", "120"),
+                                    () -> curl(machine, rootCaFile, "https://long.test/hold", "-d", "x", "-m", "120"),
                                     Thread::startVirtualThread)));
             awaitResponse("long.test", "/held", "held 2");
             // These are more than the spare backends.
@@ -467,7 +467,7 @@ class HttpsIT {
                             .startsWith("http/1.1 503");
                 }
             }
-            curl("a", root, "https://long.test/release=4000").requireSuccess();
+            curl("a", rootCaFile, "https://long.test/release=4000").requireSuccess();
             docker("service scale -d long=0").requireSuccess();
             held.forEach((machine, response) -> assertThat(response.join().output())
                     .as("a request in the former process of %s, to a task that must stop", machine)
@@ -516,7 +516,7 @@ class HttpsIT {
 
         place.runInside("b", "pkill -f '^cat /proc/'").requireSuccess();
         Eventually.untilAsserted(() -> {
-            curl("b", root, "https://web.test/logged-again").requireSuccess();
+            curl("b", rootCaFile, "https://web.test/logged-again").requireSuccess();
             assertThat(panal("route logs").requireSuccess()).contains("/logged-again");
         });
     }
@@ -570,7 +570,7 @@ class HttpsIT {
         create("login", "--replicas=1").requireSuccess();
         awaitResponse("staff.test", "/", "needs a password");
         awaitResponse("ana:secret@staff.test", "/", "sign in");
-        Eventually.untilAsserted(() -> assertThat(curl("c", root, "https://ana:secret@staff.test/", "-b", "user=ana")
+        Eventually.untilAsserted(() -> assertThat(curl("c", rootCaFile, "https://ana:secret@staff.test/", "-b", "user=ana")
                         .out())
                 .contains("\"x-user\":\"ana\""));
         docker("service update -d --no-resolve-image --label-add=io.panal.https.auth=login staff")
@@ -605,13 +605,13 @@ class HttpsIT {
         awaitResponse("blog.test", "/", "\"name\":\"blog\"");
         awaitListed("\\(no route\\) +admin .*no service defines the middleware password");
         awaitListed("\\(no route\\) +inner .*under deploy.labels");
-        assertThat(curl("a", root, "http://admin.test/").requireSuccess()).contains("No route");
+        assertThat(curl("a", rootCaFile, "http://admin.test/").requireSuccess()).contains("No route");
         awaitResponse("blog.test", "/admin", "no task");
 
         create("any", labels.replace("Host(`%s`)", "PathPrefix(`/anywhere`)")).requireSuccess();
         awaitResponse("blog.test", "/anywhere", "\"name\":\"any\"");
         awaitResponse("default.panal.internal", "/anywhere", "\"name\":\"any\"");
-        assertThat(curl("a", root, "http://unknown.test/anywhere").requireSuccess()).contains("\"name\":\"any\"");
+        assertThat(curl("a", rootCaFile, "http://unknown.test/anywhere").requireSuccess()).contains("\"name\":\"any\"");
         docker("service rm blog admin inner any").requireSuccess();
     }
 
@@ -647,10 +647,10 @@ class HttpsIT {
         panal("route settings --traefik-labels").requireSuccess();
 
         awaitResponse("wiki.test", "/", "needs a password");
-        Eventually.untilAsserted(() -> assertThat(curl("b", root, "https://wiki.test/", "-u", "ana:secret", "-b", "user=ana")
+        Eventually.untilAsserted(() -> assertThat(curl("b", rootCaFile, "https://wiki.test/", "-u", "ana:secret", "-b", "user=ana")
                         .output())
                 .contains("\"name\":\"wiki\""));
-        assertThat(curl("b", root, "https://wiki.test/", "-u", "ana:secret").requireSuccess())
+        assertThat(curl("b", rootCaFile, "https://wiki.test/", "-u", "ana:secret").requireSuccess())
                 .contains("sign in");
         assertThat(docker("info --format json").requireSuccess())
                 .contains("traefik-files")
@@ -747,7 +747,7 @@ class HttpsIT {
                         .requireSuccess())
                 .doesNotContain("replicas");
 
-        assertThat(curl("c", root, "https://lazy.test/echo", "-d", "awake").requireSuccess())
+        assertThat(curl("c", rootCaFile, "https://lazy.test/echo", "-d", "awake").requireSuccess())
                 .isEqualTo("awake");
 
         Process clients = new ProcessBuilder(

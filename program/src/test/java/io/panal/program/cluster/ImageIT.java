@@ -177,7 +177,7 @@ class ImageIT {
             Eventually.awaitMatch(
                     "the task's output",
                     () -> cluster.docker("service", "logs", NAME).out(),
-                    said -> said.contains(word));
+                    output -> output.contains(word));
         }
     }
 
@@ -191,6 +191,6 @@ class ImageIT {
                 "the task's error",
                 () -> cluster.panal("service", "ps", "--no-trunc", "--format", "{{.CurrentState}} {{.Error}}", NAME)
                         .requireSuccess(),
-                said -> said.contains("Rejected") && (said.contains("unknown") || said.contains("No such image")));
+                output -> output.contains("Rejected") && (output.contains("unknown") || output.contains("No such image")));
     }
 }

@@ -15,7 +15,7 @@ class InterruptedLabIT extends OnOneLab {
     private static final String FIRST = "docker-swarm-manager-1";
 
     /// Beginnings of output lines: while machines are created, nodes join and tasks start.
-    private static final List<String> MOMENTS =
+    private static final List<String> INTERRUPTION_POINTS =
             List.of("  $ panal machine create", "4. Join the managers", "7. Scale it");
 
     @Test
@@ -34,7 +34,7 @@ class InterruptedLabIT extends OnOneLab {
     @Test
     @Order(2)
     void anInterruptedLabExplainsHowToResumeAndResumes() throws Exception {
-        for (String moment : MOMENTS) {
+        for (String moment : INTERRUPTION_POINTS) {
             interruptAt(moment);
         }
 
@@ -77,7 +77,7 @@ class InterruptedLabIT extends OnOneLab {
 
     /// Does what a terminal does at Ctrl-C: signals every process in the foreground. In a shell's background, where
     /// tests may run, processes ignore the signal.
-    private void interruptAt(String moment) throws IOException, InterruptedException {
+    private void interruptAt(String linePrefix) throws IOException, InterruptedException {
         Path out = Files.createTempFile(outputs, "lab", ".out");
         Path err = Files.createTempFile(outputs, "lab", ".err");
         ProcessBuilder builder = new ProcessBuilder(
@@ -93,14 +93,14 @@ class InterruptedLabIT extends OnOneLab {
         builder.environment().putAll(environment());
         Process lab = builder.start();
         Eventually.awaitMatch(
-                "the line " + moment, () -> read(out), said -> said.lines().anyMatch(line -> line.startsWith(moment)));
+                "the line " + linePrefix, () -> read(out), output -> output.lines().anyMatch(line -> line.startsWith(linePrefix)));
         // This process leads the group that setsid created.
         Commands.run("kill", "-INT", "--", "-" + lab.pid()).requireSuccess();
 
         assertThat(lab.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        assertThat(lab.exitValue()).as(moment).isEqualTo(130);
+        assertThat(lab.exitValue()).as(linePrefix).isEqualTo(130);
         assertThat(read(err).strip())
-                .as(moment)
+                .as(linePrefix)
                 .endsWith("Interrupted: panal lab continues from here, panal lab rm removes the lab.");
     }
 }

@@ -65,14 +65,14 @@ class Ipv6IT {
                 .isEqualTo(WORKER + " ready");
         createWebService();
         for (String machine : List.of("both", "six")) {
-            for (String asked : List.of("127.0.0.1", "[%s]".formatted(MANAGER), "[%s]".formatted(WORKER))) {
+            for (String targetAddress : List.of("127.0.0.1", "[%s]".formatted(MANAGER), "[%s]".formatted(WORKER))) {
                 assertThat(place.runInside(
                                         machine,
                                         "for i in 1 2 3 4; do curl -s -g -m 5 http://%s:8080/; done | sort -u"
-                                                .formatted(asked))
+                                                .formatted(targetAddress))
                                 .requireSuccess()
                                 .lines())
-                        .as("%s asked by %s", asked, machine)
+                        .as("%s asked by %s", targetAddress, machine)
                         .containsExactly("both", "six");
             }
         }

@@ -31,29 +31,29 @@ class KeptLogsIT extends OnApplicationSwarm {
                 "web",
                 "--replicas 2 --constraint node.hostname==two -l com.docker.stack.namespace=shop -e S={{.Task.Slot}}",
                 "seq ${S}000 ${S}999");
-        String all = runOn("one", "seq 1000 2999 | md5sum").strip();
-        String sum = " | sed 's/^web.[12].*@two *| //' | sort | md5sum";
-        await("docker service logs web" + sum, all);
+        String expectedChecksum = runOn("one", "seq 1000 2999 | md5sum").strip();
+        String checksumPipe = " | sed 's/^web.[12].*@two *| //' | sort | md5sum";
+        await("docker service logs web" + checksumPipe, expectedChecksum);
         String task =
                 swarm.panal("service ps -q --no-trunc web").lines().findFirst().orElseThrow();
 
         swarm.panal("service scale -d web=0");
         await("docker service ps -q web", "");
 
-        assertThat(outputOf("docker -c shop service logs web" + sum)).isEqualTo(all);
+        assertThat(outputOf("docker -c shop service logs web" + checksumPipe)).isEqualTo(expectedChecksum);
         assertThat(outputOf("docker service logs --raw --tail 1001 web").lines()).hasSize(1001);
         assertThat(outputOf("docker -c shop service logs " + task).lines()).hasSize(1000);
         assertThat(outputOf("docker -c bank service logs " + task)).contains("no such task");
 
         Eventually.untilAsserted(() -> runOn("two", "ls /var/lib/panal/kept-logs/*/log.zip"));
         swarm.restartEachDaemon();
-        await("docker service logs web" + sum, all);
+        await("docker service logs web" + checksumPipe, expectedChecksum);
 
         swarm.panal("service rm web");
         create("web", "--constraint node.hostname==two -l com.docker.stack.namespace=bank", "echo new");
         await("docker -c bank service logs --raw web", "new");
-        assertThat(outputOf("DOCKER_CONTEXT=shop panal service logs --removed web" + sum))
-                .isEqualTo(all);
+        assertThat(outputOf("DOCKER_CONTEXT=shop panal service logs --removed web" + checksumPipe))
+                .isEqualTo(expectedChecksum);
         assertThat(outputOf("DOCKER_CONTEXT=bank panal service logs --removed web")).contains("no node that responds keeps");
 
         runOn("three", KILL_DAEMON);

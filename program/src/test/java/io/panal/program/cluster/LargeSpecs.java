@@ -35,7 +35,7 @@ final class LargeSpecs {
     }
 
     /// Elements for the lists whose texts have a syntax. `#` is the element's number, and `@` the stack.
-    private static final Map<String, String> ELEMENTS = Map.of(
+    private static final Map<String, String> ELEMENT_TEMPLATES = Map.of(
             "Env", "'A#={{.Task.Slot}}'",
             "Hosts", "'192.0.2.1 h#'",
             "Constraints", "'node.labels.a#!=b'",
@@ -87,7 +87,7 @@ final class LargeSpecs {
         } else if (type instanceof ParameterizedType generic) {
             Type element = generic.getActualTypeArguments()[0];
             String text =
-                    ELEMENTS.getOrDefault(path.replaceAll(".*/", ""), element.equals(String.class) ? "'a#'" : "{}");
+                    ELEMENT_TEMPLATES.getOrDefault(path.replaceAll(".*/", ""), element.equals(String.class) ? "'a#'" : "{}");
             if (generic.getRawType().equals(Optional.class)) {
                 addFields(element, path, shapes);
             } else if (generic.getRawType().equals(Map.class)) {

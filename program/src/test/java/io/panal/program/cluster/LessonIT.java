@@ -38,10 +38,10 @@ class LessonIT {
             List.of(System.getProperty("panal.lessons", "managing,challenge,scaling,what-if")
                     .split(","));
 
-    private static final String LEFT_BEHIND = "docker service ls -q | xargs -r docker service rm";
-    private static final Pattern OFFERED = Pattern.compile("```\\w*\n([^`]*)```\\{\\{exec (\\w+)}}");
+    private static final String REMOVE_ALL_SERVICES = "docker service ls -q | xargs -r docker service rm";
+    private static final Pattern OFFERED_COMMANDS = Pattern.compile("```\\w*\n([^`]*)```\\{\\{exec (\\w+)}}");
     /// What a solution adds to a command of the text.
-    private static final Pattern HASTE =
+    private static final Pattern SOLUTION_EXTRAS =
             Pattern.compile(" --detach| --quiet| --update-parallelism \\d+| \\|\\| exit|\"");
 
     @Test
@@ -61,7 +61,7 @@ class LessonIT {
                 for (String lesson : LESSONS) {
                     runLesson(courses.course(lesson).orElseThrow(), session);
                     assertThat(session.shell()
-                                    .run(session.manager(), LEFT_BEHIND)
+                                    .run(session.manager(), REMOVE_ALL_SERVICES)
                                     .status())
                             .isZero();
                 }
@@ -98,7 +98,7 @@ class LessonIT {
                         part instanceof Part.Commands commands ? commands.text().lines() : Stream.empty())
                 .map(LessonIT::normalizeCommand)
                 .toList();
-        Matcher offered = OFFERED.matcher(
+        Matcher offered = OFFERED_COMMANDS.matcher(
                 step.text().inLanguage("en") + step.hint().map(hint -> hint.inLanguage("en")).orElse(""));
         while (offered.find()) {
             String commands = offered.group(1)
@@ -111,6 +111,6 @@ class LessonIT {
     }
 
     private static String normalizeCommand(String command) {
-        return HASTE.matcher(command).replaceAll("");
+        return SOLUTION_EXTRAS.matcher(command).replaceAll("");
     }
 }

@@ -183,9 +183,10 @@ class ManualIT {
         return place.panal(FIRST, words).requireSuccess();
     }
 
-    /// @param scenes what the reader does before the second part of the page, and before each later one
-    private void runGuide(String name, Runnable... scenes) throws IOException {
-        Iterator<Runnable> next = List.of(scenes).iterator();
+    /// @param actionsBetweenParts what the reader does before the second part of the page, and before each later
+    /// one
+    private void runGuide(String name, Runnable... actionsBetweenParts) throws IOException {
+        Iterator<Runnable> next = List.of(actionsBetweenParts).iterator();
         Path page = Guide.page(name);
         String printed = "";
         for (String part : Guide.read(page).split("(?=" + SERVER + ")", -1)) {
@@ -203,10 +204,10 @@ class ManualIT {
         }
         for (int i = 0; i < SERVERS.size(); i++) {
             String real = place.address(SERVERS.get(i));
-            String shown = "10.0.0." + (i + 1);
+            String documentedAddress = "10.0.0." + (i + 1);
             // A column of a table keeps its width.
-            printed = printed.replace(real + "   ", shown + " ".repeat(real.length() - shown.length() + 3))
-                    .replace(real, shown);
+            printed = printed.replace(real + "   ", documentedAddress + " ".repeat(real.length() - documentedAddress.length() + 3))
+                    .replace(real, documentedAddress);
         }
         Guide.compare(page, printed);
     }

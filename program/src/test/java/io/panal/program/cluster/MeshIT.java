@@ -64,8 +64,8 @@ class MeshIT {
         }
         publish("1", cluster.image("nginx"));
         String client = Cluster.MACHINES.getLast();
-        for (int each = 1; each < Cluster.MACHINES.size(); each++) {
-            String url = "http://[fd00:6::%d]:%d/six-%d".formatted(each, port, each);
+        for (int machineNumber = 1; machineNumber < Cluster.MACHINES.size(); machineNumber++) {
+            String url = "http://[fd00:6::%d]:%d/six-%d".formatted(machineNumber, port, machineNumber);
             Eventually.untilAsserted(() -> assertThat(
                             place.runInside(client, "curl -s --max-time 5 " + url).out())
                     .contains("404 Not Found"));
@@ -115,7 +115,7 @@ class MeshIT {
                                 + " exec sleep 1000")
                 .requireSuccess();
         cluster.awaitRunning(NAME, 1);
-        String given = cluster.docker("service", "inspect", "--format", "{{json .Endpoint.Ports}}", NAME)
+        String allocatedPort = cluster.docker("service", "inspect", "--format", "{{json .Endpoint.Ports}}", NAME)
                 .requireSuccess()
                 .replaceAll(".*\"PublishedPort\":(3\\d{4}).*", "$1");
         for (String machine : List.of("manager-2", "worker-2")) {
@@ -125,7 +125,7 @@ class MeshIT {
                 Eventually.untilAsserted(() -> assertThat(fetch(machine, published)).isEqualTo(page));
             }
             Eventually.untilAsserted(
-                    () -> assertThat(fetch(machine, Integer.parseInt(given))).isEqualTo("port 80\n"));
+                    () -> assertThat(fetch(machine, Integer.parseInt(allocatedPort))).isEqualTo("port 80\n"));
         }
     }
 

@@ -82,14 +82,14 @@ final class MeteredLeader {
 
     MeteredLeader() {
         startLeader();
-        var authority = new Cluster.RootCa(
+        var ca = new Cluster.RootCa(
                 "", "", new Cluster.JoinTokens("w", "m"), new Node.TlsInfo("", "", ""), Optional.empty(), "");
         submit(new Command.CreateCluster(
                 new Cluster(
                         new Id<>("cluster"),
                         Meta.UNSTAMPED,
                         Cluster.ClusterSpec.DEFAULT,
-                        authority,
+                        ca,
                         new Cluster.Addressing(List.of(), 24, 4789),
                         Optional.empty()),
                 Node.create(NODES.getFirst(), Node.Role.MANAGER, "192.0.2.1").withManagerAddress("192.0.2.1:2377")));
@@ -193,7 +193,7 @@ final class MeteredLeader {
                 new SwarmStanding.Manager(NODES.getFirst(), Optional.of(NODES.getFirst())),
                 user.map(caller -> new Visibility(caller, caller.rights(), view)));
         ApiResult.HttpResult response = switch (result) {
-            case ApiResult.HttpResult answered -> answered;
+            case ApiResult.HttpResult immediate -> immediate;
             case ApiResult.StreamedList listed -> listed.collect();
             case ApiResult.Submit submit ->
                 submit.toHttpResult(

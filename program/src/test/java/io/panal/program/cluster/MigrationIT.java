@@ -31,9 +31,9 @@ class MigrationIT {
     private static final List<String> SITES = List.of("blog.test/", "notes.test/");
 
     private DockerSwarm swarm;
-    private final List<String> typed = new ArrayList<>();
+    private final List<String> executedCommands = new ArrayList<>();
     private final StringBuilder printed = new StringBuilder();
-    private String data = "";
+    private String expectedData = "";
 
     @BeforeAll
     void deploy() throws IOException {
@@ -51,7 +51,7 @@ class MigrationIT {
     private String runGuideStep(int step) {
         int start = printed.length();
         for (String command : commands(step)) {
-            typed.add(command);
+            executedCommands.add(command);
             if (command.startsWith("apt install")) {
                 continue;
             }
@@ -59,7 +59,7 @@ class MigrationIT {
             String out = ran.requireSuccess();
             if (command.endsWith("swarm invite")) {
                 for (String worker : List.of("two", "three")) {
-                    typed.add(out);
+                    executedCommands.add(out);
                     swarm.place()
                             .runInside(worker, out.replace("$(command -v sudo)", ""))
                             .requireSuccess();
@@ -128,14 +128,14 @@ class MigrationIT {
     private void write(String engine, String row) {
         sql(engine, "insert into wp_terms (name) select concat('%s', seq) from seq_1_to_100".formatted(row));
         requestNotesApp(row);
-        data = readApplicationData(engine);
-        assertThat(data).contains(row + "100", "/run/secrets/notes_key").endsWith(row);
+        expectedData = readApplicationData(engine);
+        assertThat(expectedData).contains(row + "100", "/run/secrets/notes_key").endsWith(row);
     }
 
     private void assertServedBy(String engine) {
         Eventually.untilAsserted(() -> assertThat(swarm.get("blog.test/").requireSuccess()).contains("Hello world!"));
         Eventually.untilAsserted(() -> assertThat(swarm.get("notes.test/").requireSuccess()).contains("from-the-file"));
-        assertThat(readApplicationData(engine)).isEqualTo(data);
+        assertThat(readApplicationData(engine)).isEqualTo(expectedData);
         String other = engine.equals("panal") ? "docker" : "docker -H unix:///run/panal/docker.sock";
         DockerSwarm.MACHINES.forEach(machine -> assertThat(
                         swarm.place().runInside(machine, other + " ps -q").requireSuccess())
@@ -227,7 +227,7 @@ class MigrationIT {
             assertServedBy("panal");
         });
 
-        assertThat(typed).hasSizeLessThanOrEqualTo(10);
+        assertThat(executedCommands).hasSizeLessThanOrEqualTo(10);
         run("panal stack export blog >moved.yml && panal stack diff -c moved.yml blog")
                 .requireSuccess();
         assertThat(runGuideStep(3)).doesNotContain("gets no route");
@@ -302,7 +302,7 @@ class MigrationIT {
     void aStackMovesByHand() throws IOException {
         run(Guide.script(Files.readAllLines(Guide.page("reference/migration.md")), Path.of("/root"), line -> line))
                 .requireSuccess();
-        assertThat(readApplicationData("panal")).isEqualTo(data);
+        assertThat(readApplicationData("panal")).isEqualTo(expectedData);
     }
 
     /// Only the leader judges the labels of containers.

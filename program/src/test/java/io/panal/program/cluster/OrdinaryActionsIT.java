@@ -28,11 +28,11 @@ import org.junit.jupiter.api.Timeout;
 /// `-Dpanal.actions=200 -Dpanal.seed=N` runs a longer history.
 class OrdinaryActionsIT {
     private static final String DATA = "/var/lib/postgresql/data";
-    private static final String ABOVE = "/var/lib/postgresql";
-    private static final String ANNOUNCEMENT = "leaves its data behind";
-    private static final int KINDS = 11;
+    private static final String DATA_PARENT = "/var/lib/postgresql";
+    private static final String DATA_WARNING = "leaves its data behind";
+    private static final int ACTION_KINDS = 11;
 
-    private final SplittableRandom chance = new SplittableRandom(Long.getLong("panal.seed", 1));
+    private final SplittableRandom random = new SplittableRandom(Long.getLong("panal.seed", 1));
 
     /// The acknowledged rows, by the volume and the path at which the database had it.
     private final Map<List<String>, Set<String>> rows = new HashMap<>();
@@ -40,7 +40,7 @@ class OrdinaryActionsIT {
     private ThreeManagers swarm;
     private MachineFixture place;
     private String service = "db";
-    private List<String> mount = List.of("shop_db", ABOVE);
+    private List<String> mount = List.of("shop_db", DATA_PARENT);
     private boolean hasExtra;
 
     @Test
@@ -52,10 +52,10 @@ class OrdinaryActionsIT {
             deploy(service, mount).requireSuccess();
             insertAndVerifyRows(-1, "");
             List<Integer> deck = new ArrayList<>();
-            for (int action = 0; action < Integer.getInteger("panal.actions", KINDS); action++) {
+            for (int action = 0; action < Integer.getInteger("panal.actions", ACTION_KINDS); action++) {
                 if (deck.isEmpty()) {
-                    IntStream.range(0, KINDS).forEach(deck::add);
-                    Collections.shuffle(deck, chance);
+                    IntStream.range(0, ACTION_KINDS).forEach(deck::add);
+                    Collections.shuffle(deck, random);
                 }
                 ProcessResult ran = performAction(deck.removeLast());
                 System.err.printf(
@@ -67,11 +67,11 @@ class OrdinaryActionsIT {
     }
 
     private <T> T pickRandom(List<T> all) {
-        return all.get(chance.nextInt(all.size()));
+        return all.get(random.nextInt(all.size()));
     }
 
     private ProcessResult runRandomClient(String... words) {
-        return chance.nextBoolean() ? place.docker("one", words) : place.panal("one", words);
+        return random.nextBoolean() ? place.docker("one", words) : place.panal("one", words);
     }
 
     private ProcessResult performAction(int kind) throws IOException {
@@ -87,7 +87,7 @@ class OrdinaryActionsIT {
             case 2 ->
                 deploy(service, List.of(mount.getFirst().replace("2", "") + pickRandom(List.of("", "2")), mount.getLast()));
             case 3 ->
-                deploy(service, mount.getLast().equals(DATA) ? List.of("shop_db", ABOVE) : List.of("shop_flat", DATA));
+                deploy(service, mount.getLast().equals(DATA) ? List.of("shop_db", DATA_PARENT) : List.of("shop_flat", DATA));
             case 4 -> {
                 ProcessResult back = runRandomClient("service", "rollback", "-d", name);
                 // The last change may have been the one from 0 replicas to 1.
@@ -135,18 +135,18 @@ class OrdinaryActionsIT {
     /// way the user is warned, and finds every row again at the former path.
     private ProcessResult mountAtTheOtherPathAndBack() throws IOException {
         String name = "shop_" + service;
-        String other = mount.getLast().equals(DATA) ? ABOVE : DATA;
+        String other = mount.getLast().equals(DATA) ? DATA_PARENT : DATA;
         List<String> before = taskIds();
         ProcessResult moved = deploy(service, List.of(mount.getFirst(), other));
         moved.requireSuccess();
-        assertThat(moved.output()).contains(ANNOUNCEMENT);
+        assertThat(moved.output()).contains(DATA_WARNING);
         Eventually.untilAsserted(() -> assertThat(taskIds())
                 .filteredOn(id -> !before.contains(id))
                 .map(id -> inspectJson("inspect", id).text("Status.State"))
                 .containsAnyOf("running", "failed"));
         deploy(service, mount).requireSuccess();
         // A later rollback must not return to the path that PostgreSQL refuses.
-        return runRandomClient("service", "update", "-d", "--label-add", "turn=" + chance.nextInt(), name);
+        return runRandomClient("service", "update", "-d", "--label-add", "turn=" + random.nextInt(), name);
     }
 
     private List<String> taskIds() {
@@ -160,7 +160,7 @@ class OrdinaryActionsIT {
     private ProcessResult renameService() throws IOException {
         String previous = "shop_" + service;
         service = service.equals("db") ? "database" : "db";
-        if (chance.nextInt(3) == 0) {
+        if (random.nextInt(3) == 0) {
             return deploy(service, mount, "--prune");
         }
         ProcessResult ran = deploy(service, mount);
@@ -185,7 +185,7 @@ class OrdinaryActionsIT {
                 """.formatted(
                         name,
                         swarm.image(),
-                        chance.nextInt(2),
+                        random.nextInt(2),
                         data.getLast(),
                         hasExtra ? ", extra:/extra" : "",
                         data.getFirst()));
@@ -228,11 +228,11 @@ class OrdinaryActionsIT {
     }
 
     /// Writes a row, and reads all that were written to the same data.
-    private void insertAndVerifyRows(int row, String said) {
+    private void insertAndVerifyRows(int row, String actionOutput) {
         Eventually.untilAsserted(() -> {
             JsonObject task = awaitRunningTask();
             JsonObject data = task.trees("Spec.ContainerSpec.Mounts").stream()
-                    .filter(mount -> mount.text("Target").startsWith(ABOVE))
+                    .filter(mount -> mount.text("Target").startsWith(DATA_PARENT))
                     .findFirst()
                     .orElseThrow();
             List<String> now = List.of(data.text("Source"), data.text("Target"));
@@ -255,9 +255,9 @@ class OrdinaryActionsIT {
             acknowledged.add(Integer.toString(row));
             // Not to be tried again.
             if (!found.lines().toList().containsAll(acknowledged)
-                    || !(now.equals(mount) || said.contains(ANNOUNCEMENT))) {
+                    || !(now.equals(mount) || actionOutput.contains(DATA_WARNING))) {
                 throw new IllegalStateException("%s, formerly %s, has the rows %s of %s after: %s"
-                        .formatted(now, mount, found.lines().toList(), acknowledged, said));
+                        .formatted(now, mount, found.lines().toList(), acknowledged, actionOutput));
             }
             mount = now;
             hasExtra = task.trees("Spec.ContainerSpec.Mounts").size() > 1;

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 class PackageIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     /// Without containerd, which the distribution provides, and without the manual.
-    private static final long LARGEST_KB = 250_000_000 / 1024;
+    private static final long INSTALLED_KB_MAX = 250_000_000 / 1024;
 
-    private static final long LARGEST_MANUAL_KB = 16_000_000 / 1024;
+    private static final long MANUAL_KB_MAX = 16_000_000 / 1024;
 
     private static final String FRESH = "../setup/fresh.sh";
 
@@ -52,9 +52,9 @@ class PackageIT {
         Path manual = folder.resolve("files/usr/share/doc/panal/manual");
         long manualKb = Long.parseLong(run("du", "-sk", manual.toString()).split("\t")[0]);
         assertThat(manual.resolve("reference/problems.html")).content().contains("id=\"runtime\"");
-        assertThat(manualKb).isLessThan(LARGEST_MANUAL_KB);
+        assertThat(manualKb).isLessThan(MANUAL_KB_MAX);
         assertThat(Long.parseLong(run("dpkg-deb", "--field", made.toString(), "Installed-Size")) - manualKb)
-                .isLessThan(LARGEST_KB);
+                .isLessThan(INSTALLED_KB_MAX);
         assertJarsAreTheTestedOnes(folder.resolve("files/usr/lib/panal/lib"));
 
         String server = folder.resolve("server").toString();

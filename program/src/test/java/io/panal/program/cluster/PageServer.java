@@ -32,7 +32,7 @@ record PageServer(Process process, String link) implements AutoCloseable {
 
     private static final Pattern LINK = Pattern.compile("http://127\\.0\\.0\\.1:\\d+/\\?token=[\\w-]{22}");
     /// A result in the Test Anything Protocol, with the indented lines that explain it.
-    private static final Pattern RESULT = Pattern.compile("(?m)^( *)(not )?ok \\d+ - (.*)\n(?:\\1  .*\n)*+");
+    private static final Pattern TAP_RESULT = Pattern.compile("(?m)^( *)(not )?ok \\d+ - (.*)\n(?:\\1  .*\n)*+");
 
     static PageServer start(Path log, Map<String, String> environment, String... words) throws IOException {
         List<String> line = new ArrayList<>(List.of(LAUNCHER));
@@ -41,12 +41,12 @@ record PageServer(Process process, String link) implements AutoCloseable {
         var builder = new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().putAll(environment);
         Process process = builder.start();
-        String said = Eventually.awaitMatch(
+        String serverOutput = Eventually.awaitMatch(
                 "the server's link",
                 () -> contentOf(log.toFile()),
                 text -> LINK.matcher(text).find() || !process.isAlive());
-        Matcher link = LINK.matcher(said);
-        assertThat(link.find()).as(said).isTrue();
+        Matcher link = LINK.matcher(serverOutput);
+        assertThat(link.find()).as(serverOutput).isTrue();
         return new PageServer(process, link.group());
     }
 
@@ -62,8 +62,8 @@ record PageServer(Process process, String link) implements AutoCloseable {
     Stream<DynamicTest> runTests(String file) {
         ProcessResult ran = run(file);
         System.out.print(ran.output());
-        List<MatchResult> results = RESULT.matcher(ran.out()).results().toList();
-        Stream<DynamicTest> each = results.stream()
+        List<MatchResult> results = TAP_RESULT.matcher(ran.out()).results().toList();
+        Stream<DynamicTest> tests = results.stream()
                 .map(result -> DynamicTest.dynamicTest(
                         file + ": " + result.group(3),
                         () -> assertThat(result.group(2))
@@ -72,8 +72,8 @@ record PageServer(Process process, String link) implements AutoCloseable {
         boolean isExplained =
                 ran.isSuccess() ? !results.isEmpty() : results.stream().anyMatch(result -> result.group(2) != null);
         return isExplained
-                ? each
-                : Stream.concat(each, Stream.of(DynamicTest.dynamicTest(file, () -> fail(ran.output()))));
+                ? tests
+                : Stream.concat(tests, Stream.of(DynamicTest.dynamicTest(file, () -> fail(ran.output()))));
     }
 
     @Override

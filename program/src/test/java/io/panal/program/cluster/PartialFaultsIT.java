@@ -89,9 +89,9 @@ class PartialFaultsIT {
         List<String> started = query("select pg_postmaster_start_time()");
 
         runOn(owner, "set -- term\n" + control);
-        Instant usualFailover = Instant.now().plus(Fences.LEASE).plus(Fences.MARGIN.multipliedBy(2));
+        Instant defaultFailoverAt = Instant.now().plus(Fences.LEASE).plus(Fences.MARGIN.multipliedBy(2));
 
-        Eventually.awaitMatch("a commit after the usual lease", () -> lastCommitAt, usualFailover::isBefore);
+        Eventually.awaitMatch("a commit after the usual lease", () -> lastCommitAt, defaultFailoverAt::isBefore);
         assertDoctorSays("its daemon was stopped");
         assertThat(panal("events", "--since", "1h", "shop")).contains("announced its stop");
         runOn(owner, "set -- start\n" + control);

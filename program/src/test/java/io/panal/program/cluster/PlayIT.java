@@ -20,18 +20,18 @@ import org.junit.jupiter.api.TestFactory;
 /// The playground, used by its commands and by a real browser.
 class PlayIT {
     /// The browser tests find the session by this name (`web/page/test/shared.mjs`).
-    private static final String SHARED = "shared by the tests";
+    private static final String SHARED_SESSION_NAME = "shared by the tests";
 
     private static final String LESSONS = "lesson.test.mjs";
 
     private static Path directory;
-    private static String number;
+    private static String sessionNumber;
 
     @BeforeAll
     static void prepare() throws IOException {
         Path _ = Distribution.launcher();
         directory = Scratch.createDirectory("play-");
-        number = play("create", "--quiet", "--template", "1-manager-1-worker", "--name", SHARED)
+        sessionNumber = play("create", "--quiet", "--template", "1-manager-1-worker", "--name", SHARED_SESSION_NAME)
                 .requireSuccess();
     }
 
@@ -62,17 +62,17 @@ class PlayIT {
 
     @Test
     void aScriptMakesASessionWorksInItAndRemovesIt() throws IOException {
-        assertThat(play("ls").requireSuccess()).contains(SHARED, "manager1 (leader)", "worker1 (worker)");
-        assertThat(play("exec", number, "manager1", "docker", "node", "ls", "-q")
+        assertThat(play("ls").requireSuccess()).contains(SHARED_SESSION_NAME, "manager1 (leader)", "worker1 (worker)");
+        assertThat(play("exec", sessionNumber, "manager1", "docker", "node", "ls", "-q")
                         .requireSuccess()
                         .lines())
                 .hasSize(2);
-        assertThat(play("exec", number, "worker1", "exit 7").status()).isEqualTo(7);
+        assertThat(play("exec", sessionNumber, "worker1", "exit 7").status()).isEqualTo(7);
 
         Path file = Files.writeString(directory.resolve("greeting"), "¡hola!\n");
-        play("cp", file.toString(), number + ":worker1:/srv/new/").requireSuccess();
+        play("cp", file.toString(), sessionNumber + ":worker1:/srv/new/").requireSuccess();
         Path back = directory.resolve("back");
-        play("cp", number + ":worker1:/srv/new/greeting", back.toString()).requireSuccess();
+        play("cp", sessionNumber + ":worker1:/srv/new/greeting", back.toString()).requireSuccess();
         assertThat(back).hasSameBinaryContentAs(file);
         assertThat(play("exec", "none", "worker1", "true").err()).contains("there is no session \"none\"");
     }
@@ -126,7 +126,7 @@ class PlayIT {
                     .contains("only a teacher");
             assertThat(Commands.run("curl", "-s", server.link().replace("/?", "/api/sessions?"))
                             .requireSuccess())
-                    .contains("\"name\":\"%s\"".formatted(SHARED), "\"state\":\"running\"");
+                    .contains("\"name\":\"%s\"".formatted(SHARED_SESSION_NAME), "\"state\":\"running\"");
         }
     }
 

@@ -28,7 +28,7 @@ class PowerCutIT {
     private static final String PEER = "peer";
 
     /// Flushes what a row has prepared, and keeps ext4's timer from committing the journal in the daemon's place.
-    private static final String SETTLE = "mount -o remount,commit=600 /var/lib/panal; sync -f /var/lib/panal";
+    private static final String FLUSH_SETUP = "mount -o remount,commit=600 /var/lib/panal; sync -f /var/lib/panal";
 
     private MachineFixture place;
     private ImageRegistry registry;
@@ -108,7 +108,7 @@ class PowerCutIT {
     @MethodSource("cuts")
     void acknowledgedWritesSurviveAPowerCutAndNothingPartialRemains(Row row) {
         String name = "N=%s\n".formatted(row.name());
-        shell(name + row.lines().get("given") + "\n: >/var/log/panal.log\n" + SETTLE);
+        shell(name + row.lines().get("given") + "\n: >/var/log/panal.log\n" + FLUSH_SETUP);
 
         String output = shell(name + row.lines().get("when"));
         place.machine("kill", MACHINE).requireSuccess();

@@ -28,7 +28,7 @@ class ProblemsIT {
     private static final String DAEMON = "$(pgrep -f '^[^ ]*java .*Main daemon')";
 
     /// Stops one thread until this program ends: ptrace(2), `PTRACE_SEIZE` and `PTRACE_INTERRUPT`.
-    private static final String HOLD = """
+    private static final String SUSPEND_MANAGER_THREAD = """
             thread=$(grep -lx manager /proc/%s/task/*/comm | cut -d/ -f5)
             setsid python3 -c "import ctypes, signal; [ctypes.CDLL(None).ptrace(r, $thread, 0, 0) for r in (0x4206, 0x4207)]; signal.pause()" >/dev/null 2>&1 &
             """.formatted(DAEMON);
@@ -45,7 +45,7 @@ class ProblemsIT {
             """;
 
     /// A DNS server that knows no name. Takes its address.
-    private static final String NAMES = """
+    private static final String NXDOMAIN_SERVER = """
             setsid perl -MIO::Socket -e '$s = IO::Socket::INET->new(LocalAddr => "%s:53", Proto => "udp");
                 while ($s->recv($q, 512)) { substr($q, 2, 2) = pack("n", 0x8183); $s->send($q) }' >/dev/null 2>&1 &
             """;
@@ -91,7 +91,7 @@ class ProblemsIT {
                         "runtime: node small: containerd does not respond",
                         () -> run("small", "pkill -STOP -x containerd"),
                         this::repairContainerd),
-                new FaultCase("leader: node one: a turn of the leader takes more than", () -> run("one", HOLD), _ -> {
+                new FaultCase("leader: node one: a turn of the leader takes more than", () -> run("one", SUSPEND_MANAGER_THREAD), _ -> {
                     run(
                             "one",
                             "grep -q 'work is late worker=manager' /var/log/panal.log; found=$?; pkill python3; exit $found");
@@ -131,7 +131,7 @@ class ProblemsIT {
                 new FaultCase(
                         "networks: node small: tasks cannot resolve outside names: no response comes from the DNS server 127.0.0.9",
                         this::silenceDnsServer,
-                        file -> run("small", NAMES.formatted("127.0.0.10") + "echo nameserver 127.0.0.10 >" + file)),
+                        file -> run("small", NXDOMAIN_SERVER.formatted("127.0.0.10") + "echo nameserver 127.0.0.10 >" + file)),
                 new FaultCase("peers: node small: it is behind NAT", this::joinBehindNat, this::repairNat));
     }
 
@@ -142,23 +142,23 @@ class ProblemsIT {
         String daemon = run("small", "echo " + DAEMON);
 
         row.fault().run();
-        Stopwatch broken = Stopwatch.start();
-        String said = Eventually.awaitMatch(row.expectedProblem(), () -> doctor("two"), text -> text.contains(row.expectedProblem()));
-        Duration named = broken.elapsed();
+        Stopwatch sinceFault = Stopwatch.start();
+        String doctorOutput = Eventually.awaitMatch(row.expectedProblem(), () -> doctor("two"), text -> text.contains(row.expectedProblem()));
+        Duration detectionTime = sinceFault.elapsed();
         String node = row.expectedProblem().split(":", 3)[1];
         // A busy host may delay any daemon's turn, and is then named as the cause.
-        assertThat(said.lines()
+        assertThat(doctorOutput.lines()
                         .filter(line -> !line.matches(".*which it shares with others.*\\(critical.*"))
                         .filter(line -> line.matches("WRONG +\\w+: node .*") && !line.contains("takes more than")))
                 .allMatch(line -> line.contains(node));
-        assertThat(said).doesNotContain("--force");
+        assertThat(doctorOutput).doesNotContain("--force");
 
-        row.remedy().accept(said.substring(said.indexOf(row.expectedProblem())).split("`", 3)[1]);
-        Stopwatch cured = Stopwatch.start();
+        row.remedy().accept(doctorOutput.substring(doctorOutput.indexOf(row.expectedProblem())).split("`", 3)[1]);
+        Stopwatch sinceRepair = Stopwatch.start();
         awaitHealth();
         System.out.printf(
                 "named after %d s, gone after %d s: %s%n",
-                named.toSeconds(), cured.elapsed().toSeconds(), row);
+                detectionTime.toSeconds(), sinceRepair.elapsed().toSeconds(), row);
         assertThat(run("small", "echo " + DAEMON)).as("the daemon has survived").isEqualTo(daemon);
     }
 
@@ -210,12 +210,12 @@ class ProblemsIT {
     }
 
     /// From the host, because the machine may be unable to start a shell.
-    private void limitProcesses(String most) {
+    private void limitProcesses(String limit) {
         Commands.run(
                         "bash",
                         "-c",
                         "for f in /sys/fs/cgroup/{pids/,}%s/small/pids.max; do [ ! -e $f ] || echo %s >$f; done"
-                                .formatted(place.key(), most))
+                                .formatted(place.key(), limit))
                 .requireSuccess();
     }
 
@@ -283,7 +283,7 @@ class ProblemsIT {
     private void silenceDnsServer() {
         run(
                 "small",
-                NAMES.formatted("127.0.0.9") + "echo $! >/run/names.pid; echo nameserver 127.0.0.9 >/etc/resolv.conf");
+                NXDOMAIN_SERVER.formatted("127.0.0.9") + "echo $! >/run/names.pid; echo nameserver 127.0.0.9 >/etc/resolv.conf");
         createOnSmallWorker("asks", "until nslookup example.org 2>&1 | grep NXDOMAIN; do sleep 1; done; " + SLEEP);
         Eventually.untilAsserted(() -> assertThat(panalOutput("one", "service logs asks")).contains("NXDOMAIN"));
         run("small", "kill -STOP $(cat /run/names.pid)");

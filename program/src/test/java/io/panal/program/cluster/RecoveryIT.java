@@ -33,7 +33,7 @@ class RecoveryIT {
     private final MachineFixture place = MachineFixture.make();
     private ImageRegistry registry;
     private Process s3;
-    private Path file;
+    private Path repositoryFile;
 
     @BeforeAll
     void prepare() throws IOException {
@@ -43,7 +43,7 @@ class RecoveryIT {
                         "../setup/s3-server", place.storage().resolve("s3").toString(), place.host())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        file = Path.of(s3.inputReader().readLine());
+        repositoryFile = Path.of(s3.inputReader().readLine());
         runOnManager("swarm", "init", "--advertise-addr", place.address(MANAGER));
         place.panal(
                         WORKER,
@@ -89,21 +89,21 @@ class RecoveryIT {
         String section = Files.readString(Guide.page("guides/disaster-recovery.md"))
                 .split("\n## " + heading + "\n", 2)[1]
                 .split("\n## ", 2)[0];
-        place.runInside(MANAGER, "cat >/root/backups.env <<'END'\n%s\nEND".formatted(Files.readString(file)))
+        place.runInside(MANAGER, "cat >/root/backups.env <<'END'\n%s\nEND".formatted(Files.readString(repositoryFile)))
                 .requireSuccess();
-        String said = "";
+        String output = "";
         for (MatchResult block : BLOCK.matcher(section).results().toList()) {
             if (block.group(1).equals("yaml")) {
                 place.runInside(MANAGER, "cat >/root/compose.yaml <<'END'\n%sEND".formatted(block.group(3)))
                         .requireSuccess();
             } else if (block.group(1).equals("sh")) {
                 String token = Pattern.compile("SWMTKN\\S+")
-                        .matcher(said)
+                        .matcher(output)
                         .results()
                         .map(MatchResult::group)
                         .findFirst()
                         .orElse("");
-                said = place.runInside(
+                output = place.runInside(
                                 block.group(2),
                                 "set -e; cd /root\n"
                                         + block.group(3)
@@ -111,15 +111,15 @@ class RecoveryIT {
                                                 .replace("TOKEN", token)
                                                 .replace("postgres:15", "postgres"))
                         .requireSuccess();
-                System.err.println(said);
+                System.err.println(output);
             }
         }
-        return said;
+        return output;
     }
 
     /// Runs plain restic with the password of one repository.
     private ProcessResult restic(String volume, String script) {
-        String variables = runOnManager("volume", "repository", file.toString(), volume);
+        String variables = runOnManager("volume", "repository", repositoryFile.toString(), volume);
         return Commands.run(
                 Map.of(),
                 List.of(

@@ -52,16 +52,16 @@ class RemoteTaskIT {
     @ParameterizedTest
     @ValueSource(strings = {"manager-1", "manager-2", "manager-3"})
     void anyManagerRunsCommandsInATaskOfAWorker(String manager) {
-        ProcessResult told = docker(manager, "exec", name + ".1", "sh", "-c", "hostname; exit 3");
-        assertThat(told.status()).as(told.output()).isEqualTo(3);
-        assertThat(told.out().strip())
+        ProcessResult execResult = docker(manager, "exec", name + ".1", "sh", "-c", "hostname; exit 3");
+        assertThat(execResult.status()).as(execResult.output()).isEqualTo(3);
+        assertThat(execResult.out().strip())
                 .isEqualTo(docker(manager, "inspect", "--format", "{{.Config.Hostname}}", name + ".1")
                         .requireSuccess());
 
-        ProcessResult typed = Commands.run(
+        ProcessResult stdinResult = Commands.run(
                 place.clientEnvironment(manager),
                 List.of("sh", "-c", "seq 100000 | docker exec --interactive %s.1 sh -c 'cat | wc -l'".formatted(name)));
-        assertThat(typed.requireSuccess()).isEqualTo("100000");
+        assertThat(stdinResult.requireSuccess()).isEqualTo("100000");
     }
 
     @Test

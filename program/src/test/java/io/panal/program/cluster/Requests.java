@@ -16,10 +16,10 @@ import java.util.concurrent.locks.LockSupport;
 /// recorded.
 final class Requests implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 5000;
-    private static final Duration BREATH = Duration.ofMillis(10);
+    private static final Duration REQUEST_INTERVAL = Duration.ofMillis(10);
     private static final byte[] REQUEST = "GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-    private final AtomicLong made = new AtomicLong();
+    private final AtomicLong requestCount = new AtomicLong();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final List<Thread> clients = new ArrayList<>();
     private volatile boolean isOver;
@@ -38,8 +38,8 @@ final class Requests implements AutoCloseable {
     private void sendRequests(InetSocketAddress server) {
         while (!isOver) {
             // They share the processor with the whole swarm.
-            LockSupport.parkNanos(BREATH.toNanos());
-            made.incrementAndGet();
+            LockSupport.parkNanos(REQUEST_INTERVAL.toNanos());
+            requestCount.incrementAndGet();
             try (Socket socket = new Socket()) {
                 socket.setSoTimeout(TIMEOUT_MILLIS);
                 socket.connect(server, TIMEOUT_MILLIS);
@@ -56,7 +56,7 @@ final class Requests implements AutoCloseable {
     }
 
     long requestCount() {
-        return made.get();
+        return requestCount.get();
     }
 
     List<String> failures() {

@@ -86,12 +86,12 @@ class RouteTrafficIT extends OnApplicationSwarm {
                     .containsPattern("good.test .* [1-9][0-9]+ +[0-9]+ +[0-9]+ms +ok")
                     .containsPattern("hang.test .* timed out");
             assertThat(queryDaemon("/metrics")).containsPattern("panal_route_errors_total.route=\"broken.test\".* [1-9]");
-            List<String> cures = Pattern.compile("docker service update --force s_(broken|hang)")
+            List<String> remedies = Pattern.compile("docker service update --force s_(broken|hang)")
                     .matcher(queryDaemon("/panal/problems"))
                     .results()
-                    .map(cure -> cure.group() + " -d")
+                    .map(match -> match.group() + " -d")
                     .toList();
-            cures.forEach(cure -> runOn("one", cure));
+            remedies.forEach(remedy -> runOn("one", remedy));
             Eventually.awaitEqual(
                     "the updates", "completed rollback_completed", () -> updateState("s_good") + " " + updateState("s_bad"));
             awaitPages();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// Directories and networks for tests that make machines.
 final class Scratch {
     /// A process locks one byte of this file for each of its networks, until it ends.
-    private static final Path NETWORKS = Path.of("/run/panal-test-networks");
+    private static final Path NETWORK_LOCK_FILE = Path.of("/run/panal-test-networks");
 
     private static final int LAST_NETWORK = 209;
 
@@ -22,7 +22,7 @@ final class Scratch {
     /// The beginning of the addresses of a /24 that neither this host nor another test has, such as `192.168.160.`.
     static synchronized String allocateNetwork() throws IOException {
         if (locks == null) {
-            locks = FileChannel.open(NETWORKS, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            locks = FileChannel.open(NETWORK_LOCK_FILE, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         }
         String routes = Commands.run("ip", "route").requireSuccess();
         while (next <= LAST_NETWORK) {

@@ -156,13 +156,13 @@ class ServiceIT {
                 .contains("Failed");
     }
 
-    private String awaitReplacementContainer(String than) {
+    private String awaitReplacementContainer(String previous) {
         return Eventually.awaitMatch(
                         "another container",
                         () -> cluster.machinesOf(NAME).stream()
                                 .flatMap(machine -> containers(machine).stream())
                                 .toList(),
-                        found -> found.size() == 1 && !found.contains(than))
+                        found -> found.size() == 1 && !found.contains(previous))
                 .getFirst();
     }
 

@@ -76,11 +76,11 @@ class ServiceProblemsIT {
     @FieldSource("ROWS")
     void aBrokenServiceIsReportedAndClearedByTheRemedy(BrokenService row) {
         String start = "WRONG  services: service " + row.service();
-        String said = Eventually.awaitMatch(
+        String doctorOutput = Eventually.awaitMatch(
                 row.cause(),
                 this::doctor,
                 text -> text.lines().anyMatch(line -> line.matches(start + ".*" + row.cause() + ".*")));
-        String command = said.substring(said.indexOf(start)).split("`", 3)[1];
+        String command = doctorOutput.substring(doctorOutput.indexOf(start)).split("`", 3)[1];
 
         assertThat(run(command.contains("update") ? "touch /var/state/%s; %s -d".formatted(row, command) : command))
                 .contains(row.remedyOutput());

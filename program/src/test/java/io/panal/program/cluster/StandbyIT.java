@@ -33,7 +33,7 @@ class StandbyIT {
               db:
                 labels: {io.panal.volume.standby: 5s, io.panal.volume.takeover: %2$s}
             """;
-    private static final String SUMS = """
+    private static final String BALANCE_TOTALS_QUERY = """
             select sum(abalance) from pgbench_accounts union select sum(tbalance) from pgbench_tellers
             union select sum(bbalance) from pgbench_branches union select sum(delta) from pgbench_history""";
 
@@ -54,9 +54,9 @@ class StandbyIT {
         swarm.close();
     }
 
-    private void deploy(String takeover) throws IOException {
+    private void deploy(String failoverMode) throws IOException {
         Path file =
-                Files.writeString(place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image(), takeover));
+                Files.writeString(place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image(), failoverMode));
         place.panal(manager(), "stack", "deploy", "--detach=false", "-c", file.toString(), "shop")
                 .requireSuccess();
     }
@@ -132,7 +132,7 @@ class StandbyIT {
 
     private void assertDatabaseConsistent(String mark) {
         assertThat(query("select name from marks")).contains(mark);
-        assertThat(query(SUMS)).as("pgbench's different sums").hasSize(1);
+        assertThat(query(BALANCE_TOTALS_QUERY)).as("pgbench's different sums").hasSize(1);
         assertThat(inDatabase("pg_amcheck --install-missing --heapallindexed postgres; ls -A /notes; cat /notes/mark"))
                 .isEqualTo("mark\n" + mark);
     }

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StreamsIT {
     /// Streams that a manager also relays to a task's node. Each prints the checksum of what has arrived.
-    private static final String OF_TASKS = """
+    private static final String TASK_STREAMS = """
             exec, input closed      : tested exec $TASK cat /data | pace | md5sum
             exec, input open        : tested exec -i $TASK cat /data <>$SILENT | pace | md5sum
             exec, input never read  : tested exec -i $TASK cat /data </dev/zero | pace | md5sum
@@ -52,7 +52,7 @@ class StreamsIT {
             """;
 
     /// Streams that only a client's own daemon serves.
-    private static final String OF_HOSTS = """
+    private static final String LOCAL_STREAMS = """
             run, input closed       : tested run $ONCE streams cat /data | pace | md5sum
             run, input open         : tested run $ONCE -i streams cat /data <>$SILENT | pace | md5sum
             run, both directions    : tested run $ONCE -i streams cat <$DATA | pace | md5sum
@@ -86,13 +86,13 @@ class StreamsIT {
         Stream<Row> rows() {
             boolean isRelayed = host.equals("worker-1");
             if (System.getProperty("panal.streams", "").equals("all")) {
-                return parse(isRelayed ? OF_TASKS : OF_TASKS + OF_HOSTS);
+                return parse(isRelayed ? TASK_STREAMS : TASK_STREAMS + LOCAL_STREAMS);
             }
             List<Route> turns = isRelayed ? List.of(LEADER, FOLLOWER) : List.of(UNIX, TCP, TLS);
-            List<Row> rows = parse(isRelayed ? OF_TASKS : OF_HOSTS).toList();
+            List<Row> rows = parse(isRelayed ? TASK_STREAMS : LOCAL_STREAMS).toList();
             return Stream.concat(
                             rows.stream().filter(row -> rows.indexOf(row) % turns.size() == turns.indexOf(this)),
-                            parse(OF_TASKS).filter(row -> row.name().equals("exec, both directions")))
+                            parse(TASK_STREAMS).filter(row -> row.name().equals("exec, both directions")))
                     .distinct();
         }
 
@@ -135,10 +135,10 @@ class StreamsIT {
     }
 
     private final Map<Route, Map<String, String>> clients = new EnumMap<>(Route.class);
-    private final Map<String, String> idle = new HashMap<>();
+    private final Map<String, String> idleResources = new HashMap<>();
     private MachineFixture place;
     private Path work;
-    private DaemonProcess alone;
+    private DaemonProcess standaloneDaemon;
     private String checksum;
 
     @BeforeAll
@@ -149,7 +149,7 @@ class StreamsIT {
             Files.copy(script, work.resolve("streams.sh"));
         }
         // Machines serve TCP only with TLS.
-        alone = new DaemonProcess(work, Map.of(), List.of(), List.of("--host", "tcp://127.0.0.1:2375", "--tls=false"));
+        standaloneDaemon = new DaemonProcess(work, Map.of(), List.of(), List.of("--host", "tcp://127.0.0.1:2375", "--tls=false"));
         place.create("manager-1", "manager-2", "worker-1");
         clients.put(Route.UNIX, place.clientEnvironment("manager-1"));
         clients.put(Route.TLS, place.tlsEnvironment("manager-1"));
@@ -162,7 +162,7 @@ class StreamsIT {
                 .map(route -> startTransfer(route, "quick", new Row("service", "printing_service")))
                 .toList()
                 .forEach(transfer -> transfer.ran().join().requireSuccess());
-        List.of("manager-1", "manager-2", "worker-1").forEach(machine -> idle.put(machine, openResources(machine)));
+        List.of("manager-1", "manager-2", "worker-1").forEach(machine -> idleResources.put(machine, openResources(machine)));
     }
 
     private void join() {
@@ -183,7 +183,7 @@ class StreamsIT {
     @AfterAll
     void stop() throws IOException {
         try {
-            alone.closeWithContainers();
+            standaloneDaemon.closeWithContainers();
         } finally {
             place.close();
         }
@@ -217,7 +217,7 @@ class StreamsIT {
         }
 
         // This also finds what the clients of the table have left.
-        idle.forEach((machine, before) -> Eventually.awaitEqual("what " + machine + " holds", before, () -> openResources(machine)));
+        idleResources.forEach((machine, before) -> Eventually.awaitEqual("what " + machine + " holds", before, () -> openResources(machine)));
     }
 
     /// The pipes and logs that a machine's daemon has open, its clients, and the processes that still print.
@@ -267,7 +267,7 @@ class StreamsIT {
         }
 
         if (victim.equals("alone")) {
-            alone.signal("KILL");
+            standaloneDaemon.signal("KILL");
         } else {
             place.runInside(victim, FaultIT.signalDaemonScript("KILL")).requireSuccess();
             // The clients ask for their status when everything answers again.
@@ -298,7 +298,7 @@ class StreamsIT {
         Map<String, String> environment = new HashMap<>(clients.get(route));
         environment.putAll(Map.of("WORK", work.toString(), "OWN", directory.toString(), "PACE", pace));
         environment.put("HOST", route.host);
-        List<String> line = new ArrayList<>(route == Route.TCP ? alone.networkNamespacePrefix() : List.of());
+        List<String> line = new ArrayList<>(route == Route.TCP ? standaloneDaemon.networkNamespacePrefix() : List.of());
         line.addAll(List.of("bash", "-c", ". $WORK/streams.sh; " + row.script()));
         return new Transfer(
                 "%s by %s, %s".formatted(row, route, pace),

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 /// Joining, and which node answers which request.
 @OnSharedCluster
 class SwarmIT {
-    private static final String EVERYWHERE = "everywhere";
+    private static final String GLOBAL_SERVICE = "everywhere";
 
     private final Cluster cluster;
     private final MachineFixture place;
@@ -49,7 +49,7 @@ class SwarmIT {
                             "create",
                             "-d",
                             "--name",
-                            EVERYWHERE,
+                            GLOBAL_SERVICE,
                             "--mode",
                             "global",
                             cluster.image("busybox"),
@@ -58,12 +58,12 @@ class SwarmIT {
                     .requireSuccess();
             String token = cluster.token("worker");
             String otherSecret = token.substring(0, token.lastIndexOf('-')) + "-5x92zb4snn0i92o1gzc9aaaaa";
-            String otherAuthority = "SWMTKN-1-11111111111111111111111111111111111111111111111111"
+            String otherCaToken = "SWMTKN-1-11111111111111111111111111111111111111111111111111"
                     + token.substring(token.lastIndexOf('-'));
 
             assertThat(join("stranger", otherSecret).err())
                     .contains("A valid join token is necessary to join this cluster");
-            assertThat(join("stranger", otherAuthority).err()).contains("remote CA does not match fingerprint");
+            assertThat(join("stranger", otherCaToken).err()).contains("remote CA does not match fingerprint");
             assertThat(join("stranger", "SWMTKN-bad").err()).contains("invalid join token");
             assertThat(place.docker(
                                     "stranger",
@@ -82,7 +82,7 @@ class SwarmIT {
 
             assertJoinAndLeave(token);
         } finally {
-            cluster.removeService(EVERYWHERE);
+            cluster.removeService(GLOBAL_SERVICE);
             place.machine("rm", "-f", "-y", "stranger");
         }
         cluster.awaitHealthy();
@@ -106,17 +106,17 @@ class SwarmIT {
 
     /// A service that existed before the machine joined.
     private void assertGlobalServiceCoversNewNode() {
-        Eventually.untilAsserted(() -> assertThat(cluster.machinesOf(EVERYWHERE)).containsAll(Cluster.MACHINES));
+        Eventually.untilAsserted(() -> assertThat(cluster.machinesOf(GLOBAL_SERVICE)).containsAll(Cluster.MACHINES));
         Eventually.untilAsserted(
-                () -> assertThat(cluster.machinesOf(EVERYWHERE)).hasSize(6).contains("stranger"));
+                () -> assertThat(cluster.machinesOf(GLOBAL_SERVICE)).hasSize(6).contains("stranger"));
         cluster.docker("node", "update", "--availability", "drain", "stranger").requireSuccess();
         Eventually.untilAsserted(() -> {
-            assertThat(cluster.machinesOf(EVERYWHERE)).containsExactlyInAnyOrderElementsOf(Cluster.MACHINES);
+            assertThat(cluster.machinesOf(GLOBAL_SERVICE)).containsExactlyInAnyOrderElementsOf(Cluster.MACHINES);
             assertThat(place.docker("stranger", "ps", "-q").requireSuccess()).isEmpty();
         });
         cluster.docker("node", "update", "--availability", "active", "stranger").requireSuccess();
         Eventually.untilAsserted(
-                () -> assertThat(cluster.machinesOf(EVERYWHERE)).hasSize(6).contains("stranger"));
+                () -> assertThat(cluster.machinesOf(GLOBAL_SERVICE)).hasSize(6).contains("stranger"));
     }
 
     @Test
@@ -146,7 +146,7 @@ class SwarmIT {
                     "tasks of the service",
                     () -> place.panal(follower, "service", "ps", "follows", "--format", "{{.CurrentState}}")
                             .requireSuccess(),
-                    said -> said.lines()
+                    output -> output.lines()
                                     .filter(line -> line.startsWith("Running"))
                                     .count()
                             == 2);
@@ -161,7 +161,7 @@ class SwarmIT {
             Eventually.awaitMatch(
                     "the log",
                     () -> place.docker(follower, "service", "logs", "follows").requireSuccess(),
-                    said -> said.contains("\"GET / HTTP/1.1\" 200"));
+                    output -> output.contains("\"GET / HTTP/1.1\" 200"));
         } finally {
             assertThat(place.docker(follower, "service", "rm", "follows").requireSuccess())
                     .isEqualTo("follows");

@@ -98,9 +98,9 @@ final class ThreeManagers implements AutoCloseable {
                         .strip());
     }
 
-    /// A node's status and manager status as `asked` reports them, such as `ReadyLeader`.
-    String status(String asked, String node) {
-        return place.panal(asked, "node", "ls", "--filter", "name=" + node, "--format", "{{.Status}}{{.ManagerStatus}}")
+    /// A node's status and manager status as `manager` reports them, such as `ReadyLeader`.
+    String status(String manager, String node) {
+        return place.panal(manager, "node", "ls", "--filter", "name=" + node, "--format", "{{.Status}}{{.ManagerStatus}}")
                 .out()
                 .strip();
     }

@@ -148,12 +148,12 @@ class UsersIT {
 
     @Test
     void theGuideWorks() throws IOException {
-        String said = shell(Guide.script(
+        String output = shell(Guide.script(
                         Guide.read(Guide.page("guides/users.md")).lines().toList(),
                         home,
                         line -> line.replace("image: nginx", "image: " + managers.image())))
                 .requireSuccess();
-        assertThat(said).containsPattern("luis +[0-9.]+ +service.remove +shop_web +denied");
+        assertThat(output).containsPattern("luis +[0-9.]+ +service.remove +shop_web +denied");
     }
 
     @Test

@@ -155,9 +155,9 @@ class VolumeIT {
                 name -> !name.isEmpty());
     }
 
-    private static String machineOtherThan(String... than) {
+    private static String machineOtherThan(String... excluded) {
         return ThreeManagers.MACHINES.stream()
-                .filter(name -> !List.of(than).contains(name))
+                .filter(name -> !List.of(excluded).contains(name))
                 .findFirst()
                 .orElseThrow();
     }
@@ -191,13 +191,13 @@ class VolumeIT {
     /// `-Dpanal.faults=all` runs each fault at each step, which took 17 minutes on a busy host.
     static Stream<Arguments> faults() {
         List<Arguments> all = new ArrayList<>();
-        List<String> usual = List.of("source kill finishing", "target power committed", "leader kill stopping");
-        for (String who : List.of("source", "target", "leader")) {
-            for (String how : List.of("kill", "power")) {
+        List<String> defaultCases = List.of("source kill finishing", "target power committed", "leader kill stopping");
+        for (String victimRole : List.of("source", "target", "leader")) {
+            for (String fault : List.of("kill", "power")) {
                 PHASES.stream()
                         .filter(phase -> System.getProperty("panal.faults", "").equals("all")
-                                || usual.contains(who + " " + how + " " + phase))
-                        .forEach(phase -> all.add(Arguments.of(who, how, phase)));
+                                || defaultCases.contains(victimRole + " " + fault + " " + phase))
+                        .forEach(phase -> all.add(Arguments.of(victimRole, fault, phase)));
             }
         }
         return all.stream();
@@ -206,7 +206,7 @@ class VolumeIT {
     @Order(2)
     @ParameterizedTest(name = "{1} of the {0} at {2}")
     @MethodSource("faults")
-    void aFaultDuringAMoveLosesNoRow(String who, String how, String phase) throws Exception {
+    void aFaultDuringAMoveLosesNoRow(String victimRole, String fault, String phase) throws Exception {
         awaitNodesAndVolumeReady();
         String source = owner();
         String leader = ThreeManagers.MACHINES.stream()
@@ -215,40 +215,40 @@ class VolumeIT {
                 .orElseThrow();
         String target = machineOtherThan(source, leader);
         String victim =
-                Map.of("source", source, "target", target, "leader", leader).get(who);
-        String asked = machineOtherThan(victim);
+                Map.of("source", source, "target", target, "leader", leader).get(victimRole);
+        String manager = machineOtherThan(victim);
         ProcessHandle daemon = ProcessHandle.of(place.initPid(victim))
                 .orElseThrow()
                 .descendants()
                 .filter(process -> process.info().command().orElse("").endsWith("/java"))
                 .findFirst()
                 .orElseThrow();
-        long epoch = volume(asked).number("Epoch");
+        long epoch = volume(manager).number("Epoch");
 
         ProcessResult ran;
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<ProcessResult> move = scope.submit(() -> place.panal(asked, "volume", "move", "shop_db", target));
+            Future<ProcessResult> move = scope.submit(() -> place.panal(manager, "volume", "move", "shop_db", target));
             int step = -1;
             while (step < PHASES.indexOf(phase) && !move.isDone()) {
                 LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-                JsonObject now = volume(asked);
+                JsonObject now = volume(manager);
                 step = PHASES.indexOf(now.number("Epoch") > epoch ? "committed" : now.text("Transfer.Phase"));
             }
             assertThat(step)
                     .as(() -> "the move has come that far: " + move.resultNow().output())
                     .isGreaterThanOrEqualTo(PHASES.indexOf(phase));
-            if (how.equals("kill")) {
+            if (fault.equals("kill")) {
                 daemon.destroyForcibly();
             } else {
                 place.machine("kill", victim).requireSuccess();
                 Eventually.awaitMatch(
-                        "the node is down", () -> swarm.status(asked, victim), status -> status.startsWith("Down"));
+                        "the node is down", () -> swarm.status(manager, victim), status -> status.startsWith("Down"));
                 place.machine("start", victim).requireSuccess();
             }
             ran = move.get();
             System.err.printf(
                     "%s of the %s at %s: status %d %s%n",
-                    how, who, PHASES.get(step), ran.status(), ran.err().strip());
+                    fault, victimRole, PHASES.get(step), ran.status(), ran.err().strip());
         }
 
         awaitNodesAndVolumeReady();
@@ -262,23 +262,23 @@ class VolumeIT {
     void aBackupFromS3ReplacesALostNodeWhoseOldCopyIsSetAside() {
         awaitNodesAndVolumeReady();
         String lost = owner();
-        String asked = machineOtherThan(lost);
+        String manager = machineOtherThan(lost);
         writing.lock();
         try {
-            place.panal(asked, "volume", "backup", "shop_db").requireSuccess();
+            place.panal(manager, "volume", "backup", "shop_db").requireSuccess();
             place.machine("kill", lost).requireSuccess();
         } finally {
             writing.unlock();
         }
         Eventually.untilAsserted(() -> assertThat(
-                        place.panal(asked, "service", "why", "shop_db").out())
+                        place.panal(manager, "service", "why", "shop_db").out())
                 .contains("volume shop_db is on %s, which is down".formatted(lost), "panal volume forget shop_db"));
 
-        assertThat(place.docker(asked, "service", "ls", "--format", "{{.Replicas}}")
+        assertThat(place.docker(manager, "service", "ls", "--format", "{{.Replicas}}")
                         .requireSuccess())
                 .isEqualTo("0/1");
 
-        place.panal(asked, "volume", "restore", "shop_db").requireSuccess();
+        place.panal(manager, "volume", "restore", "shop_db").requireSuccess();
 
         assertAllRows();
         place.machine("start", lost).requireSuccess();

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 
 /// Sends requests to the Engine API byte by byte, to test invalid ones.
 record Wire(Path socket) {
-    private static final int PIECE = 1 << 16;
+    private static final int CHUNK_BYTES = 1 << 16;
 
     /// @param status 0 if the connection ended without an answer
     record Response(int status, String text) {}
@@ -52,8 +52,8 @@ record Wire(Path socket) {
                     \r
                     """.formatted(path, bytes));
             try {
-                for (long sent = 0; sent < bytes; sent += PIECE) {
-                    write(channel, " ".repeat(PIECE));
+                for (long sent = 0; sent < bytes; sent += CHUNK_BYTES) {
+                    write(channel, " ".repeat(CHUNK_BYTES));
                 }
             } catch (IOException refused) {
                 // The answer may have arrived already.
@@ -98,7 +98,7 @@ record Wire(Path socket) {
 
     private static Response read(SocketChannel channel) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        ByteBuffer piece = ByteBuffer.allocate(PIECE);
+        ByteBuffer piece = ByteBuffer.allocate(CHUNK_BYTES);
         try {
             while (channel.read(piece) >= 0) {
                 all.write(piece.array(), 0, piece.position());

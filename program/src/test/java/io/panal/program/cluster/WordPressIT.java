@@ -119,9 +119,9 @@ class WordPressIT {
             String node = swarm.nodesOf(service).getFirst();
             client.failuresDuring("a drain of " + service, () -> {
                 swarm.panal("node update --availability drain " + node);
-                for (String each : List.of("blog_web", "blog_db")) {
+                for (String checkedService : List.of("blog_web", "blog_db")) {
                     Eventually.untilAsserted(
-                            () -> assertThat(swarm.nodesOf(each)).hasSize(1).doesNotContain(node));
+                            () -> assertThat(swarm.nodesOf(checkedService)).hasSize(1).doesNotContain(node));
                 }
                 swarm.panal("node update --availability active " + node);
             });

@@ -122,18 +122,18 @@ class WorkloadIT {
     void logsAreFollowedOnAllMachinesAndInTasksThatComeLater() throws Exception {
         create(List.of("--replicas", "1"), "while :; do echo tick; sleep 0.2; done");
         cluster.awaitRunning(name, 1);
-        Path said = Files.createTempFile(place.storage(), "followed", ".txt");
-        Process following = followLogs(said);
+        Path outputFile = Files.createTempFile(place.storage(), "followed", ".txt");
+        Process following = followLogs(outputFile);
         try {
-            Eventually.untilAsserted(() -> assertThat(countLinesOfSlot(said, 1)).isGreaterThan(3));
+            Eventually.untilAsserted(() -> assertThat(countLinesOfSlot(outputFile, 1)).isGreaterThan(3));
             cluster.docker("service", "scale", "-d", name + "=5").requireSuccess();
             for (int slot = 1; slot <= 5; slot++) {
-                int each = slot;
-                Eventually.untilAsserted(() -> assertThat(countLinesOfSlot(said, each)).isGreaterThan(3));
+                int currentSlot = slot;
+                Eventually.untilAsserted(() -> assertThat(countLinesOfSlot(outputFile, currentSlot)).isGreaterThan(3));
             }
             assertThat(following.isAlive()).isTrue();
             for (String machine : cluster.machinesOf(name)) {
-                assertThat(Files.readString(said)).contains("@" + machine + " ");
+                assertThat(Files.readString(outputFile)).contains("@" + machine + " ");
             }
         } finally {
             following.destroy();
@@ -141,21 +141,21 @@ class WorkloadIT {
         }
     }
 
-    private Process followLogs(Path said) throws IOException {
+    private Process followLogs(Path outputFile) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                         Commands.require("docker").toString(), "service", "logs", "-f", name)
-                .redirectOutput(said.toFile())
+                .redirectOutput(outputFile.toFile())
                 .redirectErrorStream(true);
         builder.environment().putAll(place.clientEnvironment("manager-2"));
         return builder.start();
     }
 
-    private long countLinesOfSlot(Path said, int slot) {
-        try (var lines = Files.lines(said)) {
+    private long countLinesOfSlot(Path outputFile, int slot) {
+        try (var lines = Files.lines(outputFile)) {
             return lines.filter(line -> line.startsWith("%s.%d.".formatted(name, slot)) && line.endsWith(" tick"))
                     .count();
         } catch (IOException failed) {
-            throw new AssertionError(said + " cannot be read", failed);
+            throw new AssertionError(outputFile + " cannot be read", failed);
         }
     }
 

@@ -49,10 +49,10 @@ final class AcmeClient implements AutoCloseable {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
 
     /// RFC 9773, 4.3.2: a client asks at most each minute and at least each day, and after 6 hours by default.
-    private static final Duration USUAL_INQUIRY = Duration.ofHours(6);
+    private static final Duration DEFAULT_ARI_INTERVAL = Duration.ofHours(6);
 
-    private static final Duration SHORTEST_INQUIRY = Duration.ofMinutes(1);
-    private static final Duration LONGEST_INQUIRY = Duration.ofDays(1);
+    private static final Duration ARI_INTERVAL_MIN = Duration.ofMinutes(1);
+    private static final Duration ARI_INTERVAL_MAX = Duration.ofDays(1);
 
     private final HttpsSettings settings;
     private final KeyPair account;
@@ -153,41 +153,41 @@ final class AcmeClient implements AutoCloseable {
     }
 
     private IOException translateFailure(Throwable failure) {
-        String authority = URI.create(settings.directory()).getHost();
+        String caHost = URI.create(settings.directory()).getHost();
         if (isAborted) {
             return new IOException(
-                    "%s has not finished its response within %d s".formatted(authority, CALL_TIMEOUT.toSeconds()),
+                    "%s has not finished its response within %d s".formatted(caHost, CALL_TIMEOUT.toSeconds()),
                     failure);
         }
         return switch (failure) {
             case AcmeRateLimitedException limit ->
                 new RefusedException(
-                        "%s limits the rate: %s".formatted(authority, limit.getMessage()),
+                        "%s limits the rate: %s".formatted(caHost, limit.getMessage()),
                         false,
                         limit.getRetryAfter());
             case AcmeServerException refusal
             when isType(refusal, "externalAccountRequired") ->
                 new IOException(
-                        "%s needs an external account: panal route settings --eab SECRET".formatted(authority),
+                        "%s needs an external account: panal route settings --eab SECRET".formatted(caHost),
                         failure);
             case AcmeServerException refusal
             when !isType(refusal, "serverInternal") && !isType(refusal, "badNonce") ->
                 new RefusedException(
-                        "%s refuses: %s".formatted(authority, refusal.getMessage()), true, Optional.empty());
+                        "%s refuses: %s".formatted(caHost, refusal.getMessage()), true, Optional.empty());
             case AcmeNetworkException _
             when TlsFailures.isUnknownCa(failure) ->
                 new IOException(
                         "the certificate of %s has an unknown root: name it with panal route settings --directory-ca FILE"
-                                .formatted(authority),
+                                .formatted(caHost),
                         failure);
             case AcmeNetworkException _ -> {
                 Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
                 yield new IOException(
                         "%s does not respond: %s"
-                                .formatted(authority, Objects.requireNonNullElse(cause.getMessage(), "no connection")),
+                                .formatted(caHost, Objects.requireNonNullElse(cause.getMessage(), "no connection")),
                         failure);
             }
-            default -> new IOException("%s has failed: %s".formatted(authority, failure.getMessage()), failure);
+            default -> new IOException("%s has failed: %s".formatted(caHost, failure.getMessage()), failure);
         };
     }
 
@@ -211,8 +211,8 @@ final class AcmeClient implements AutoCloseable {
     /// Opens an order, which issues nothing yet.
     ///
     /// @param previous the certificate of this authority that the new one replaces, which spares its rate limits
-    /// @param place the record for DNS-01; empty for HTTP-01
-    Certificate.Order createOrder(String host, Optional<Certificate.Issued> previous, Optional<Certificate.TxtRecord> place)
+    /// @param txtRecord the record for DNS-01; empty for HTTP-01
+    Certificate.Order createOrder(String host, Optional<Certificate.Issued> previous, Optional<Certificate.TxtRecord> txtRecord)
             throws IOException, InterruptedException {
         Order order = call(() -> {
             if (previous.isPresent() && hasRenewalInformation()) {
@@ -230,15 +230,15 @@ final class AcmeClient implements AutoCloseable {
             }
             return login().newOrder().domain(host).create();
         });
-        String proof = call(() -> challengeValue(order, place.isPresent()));
+        String proof = call(() -> challengeValue(order, txtRecord.isPresent()));
         return new Certificate.Order(
                 settings.directory(),
                 order.getLocation().toString(),
                 CertificateChains.toPem(SigningRequest.newKey()),
-                place.isPresent() ? "" : proof,
+                txtRecord.isPresent() ? "" : proof,
                 proof.isEmpty()
                         ? Optional.empty()
-                        : place.map(record -> new Certificate.TxtRecord(record.name(), proof, record.zone())));
+                        : txtRecord.map(record -> new Certificate.TxtRecord(record.name(), proof, record.zone())));
     }
 
     /// The record's value or the token; empty if the authority remembers an earlier proof.
@@ -334,7 +334,7 @@ final class AcmeClient implements AutoCloseable {
             }
             RenewalInfo information = login().bindRenewalInfo(leafCertificate(issued));
             Duration pause =
-                    information.fetch().map(at -> Duration.between(now, at)).orElse(USUAL_INQUIRY);
+                    information.fetch().map(at -> Duration.between(now, at)).orElse(DEFAULT_ARI_INTERVAL);
             Instant start = information.getSuggestedWindowStart();
             Instant end = information.getSuggestedWindowEnd();
             // Drawing again at each inquiry would move the time towards the window's start.
@@ -344,7 +344,7 @@ final class AcmeClient implements AutoCloseable {
                             issued.renewal().askAt().isPresent() && !known.isBefore(start) && !known.isAfter(end))
                     .orElse(start.plusSeconds(
                             (long) (random * Duration.between(start, end).toSeconds())));
-            long seconds = Math.clamp(pause.toSeconds(), SHORTEST_INQUIRY.toSeconds(), LONGEST_INQUIRY.toSeconds());
+            long seconds = Math.clamp(pause.toSeconds(), ARI_INTERVAL_MIN.toSeconds(), ARI_INTERVAL_MAX.toSeconds());
             return new Certificate.Renewal(
                     Optional.of(
                             at.isAfter(issued.end())

@@ -21,10 +21,10 @@ import java.util.concurrent.ThreadLocalRandom;
 /// @param view the state from which the plan was made; it has an `Issuer`
 record AcmeJobs(View view, CertificateIssuer.Log log) {
     private static final System.Logger LOG = System.getLogger(AcmeJobs.class.getName());
-    private static final Duration INQUIRY_RETRY_DELAY = Duration.ofHours(1);
+    private static final Duration ARI_RETRY_DELAY = Duration.ofHours(1);
 
     /// An authority that wants each new certificate renewed at once must not get orders in a loop.
-    private static final Duration YOUNGEST_RENEWAL = Duration.ofMinutes(10);
+    private static final Duration RENEWAL_AGE_MIN = Duration.ofMinutes(10);
 
     private AcmeClient client() throws IOException {
         return new AcmeClient(
@@ -37,23 +37,23 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         String host = present.host();
         try (AcmeClient client = client()) {
             DnsChallenges dns = DnsChallenges.of(view);
-            Optional<Certificate.TxtRecord> place = dns.locateRecord(host);
+            Optional<Certificate.TxtRecord> txtRecord = dns.locateRecord(host);
             if (present.order()
                     .filter(order -> order.source().equals(job.source().key()))
                     .filter(order -> order.record().isEmpty()
                             || order.record()
                                     .map(Certificate.TxtRecord::zone)
-                                    .equals(place.map(Certificate.TxtRecord::zone)))
+                                    .equals(txtRecord.map(Certificate.TxtRecord::zone)))
                     .isEmpty()) {
                 removeRecord(present);
-                if (place.isEmpty() && view.httpsSettings().checksNames()) {
+                if (txtRecord.isEmpty() && view.httpsSettings().checksNames()) {
                     new Http01Precheck(host, view).verify();
                 }
-                present = store(present.withOrder(Optional.of(client.createOrder(host, job.certificateFromSource(), place))));
+                present = store(present.withOrder(Optional.of(client.createOrder(host, job.certificateFromSource(), txtRecord))));
             }
             Certificate.Issued issued = complete(present, client, dns);
             Certificate.Renewal renewal = renewal(client, issued);
-            Instant earliest = Instant.now().plus(YOUNGEST_RENEWAL);
+            Instant earliest = Instant.now().plus(RENEWAL_AGE_MIN);
             boolean isEarly = renewal.at().filter(earliest::isAfter).isPresent()
                     && issued.renewal().at().filter(earliest::isBefore).isPresent();
             var _ = store(present.withIssued(issued.withRenewal(
@@ -139,7 +139,7 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
                     () -> "the CA did not say when to renew reason="
                             + Printable.line(String.valueOf(failed.getMessage())));
             return new Certificate.Renewal(
-                    issued.renewal().at(), Optional.of(Instant.now().plus(INQUIRY_RETRY_DELAY)));
+                    issued.renewal().at(), Optional.of(Instant.now().plus(ARI_RETRY_DELAY)));
         }
     }
 

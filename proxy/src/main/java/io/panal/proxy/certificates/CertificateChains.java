@@ -57,7 +57,7 @@ final class CertificateChains {
     static Certificate.Issued validate(String source, String host, List<X509Certificate> chain, PrivateKey key)
             throws IOException {
         if (chain.isEmpty()) {
-            throw new IOException("it has no certificate in PEM; " + UserCertificates.BOTH);
+            throw new IOException("it has no certificate in PEM; " + UserCertificates.CHAIN_AND_KEY_HINT);
         }
         X509Certificate leaf = chain.getFirst();
         if (!(key instanceof ECKey

@@ -29,14 +29,14 @@ public final class CertificateIssuer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(CertificateIssuer.class.getName());
 
     /// The plan has times of day, and the clock may be set.
-    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+    private static final Duration RECONCILE_INTERVAL_MAX = Duration.ofMinutes(1);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
 
-    private static final int ORDERS_AT_ONCE = 8;
+    private static final int CONCURRENT_ORDERS_MAX = 8;
 
     /// So many of the largest certificates fit into an entry of the log.
-    private static final int STORED_AT_ONCE = 50;
+    private static final int CERTIFICATES_PER_BATCH = 50;
 
     private final Log log;
     private final Semaphore changes = new Semaphore(0);
@@ -108,7 +108,7 @@ public final class CertificateIssuer implements AutoCloseable {
             settings = view.httpsSettings();
         }
         if (!isLeading || !hasRoutesOrCertificates(view)) {
-            return LONGEST_PAUSE;
+            return RECONCILE_INTERVAL_MAX;
         }
         Instant now = Instant.now();
         try {
@@ -124,8 +124,8 @@ public final class CertificateIssuer implements AutoCloseable {
             plan.abandon().forEach(job -> startJobIfIdle(job, busy, () -> jobs.abandon(job)));
             return plan.askAgain()
                     .map(at -> Duration.between(now, at))
-                    .filter(wait -> wait.compareTo(LONGEST_PAUSE) < 0)
-                    .orElse(LONGEST_PAUSE);
+                    .filter(wait -> wait.compareTo(RECONCILE_INTERVAL_MAX) < 0)
+                    .orElse(RECONCILE_INTERVAL_MAX);
         } catch (IOException failed) {
             LOG.log(WARNING, () -> "could not store certificates, trying again reason=" + failed.getMessage());
             Thread.sleep(RETRY_DELAY);
@@ -137,11 +137,11 @@ public final class CertificateIssuer implements AutoCloseable {
     private void storeLocalChanges(CertificatePlan plan, View view, Instant now) throws IOException, InterruptedException {
         List<Certificate> put = new ArrayList<>();
         for (CertificatePlan.Job job : plan.obtain()) {
-            if (put.size() < STORED_AT_ONCE && !(job.source() instanceof CertificateSource.Acme)) {
+            if (put.size() < CERTIFICATES_PER_BATCH && !(job.source() instanceof CertificateSource.Acme)) {
                 put.add(obtainLocally(job, view, now));
             }
         }
-        List<Certificate> gone = plan.forget().stream().limit(STORED_AT_ONCE).toList();
+        List<Certificate> gone = plan.forget().stream().limit(CERTIFICATES_PER_BATCH).toList();
         if (!put.isEmpty() || !gone.isEmpty()) {
             submit(new Command.StoreCertificates(put, gone));
         }
@@ -173,7 +173,7 @@ public final class CertificateIssuer implements AutoCloseable {
 
     private void startJobIfIdle(CertificatePlan.Job job, Set<String> busy, AcmeJobAction work) {
         String host = job.present().host();
-        if (job.source() instanceof CertificateSource.Acme && !busy.contains(host) && running.size() < ORDERS_AT_ONCE) {
+        if (job.source() instanceof CertificateSource.Acme && !busy.contains(host) && running.size() < CONCURRENT_ORDERS_MAX) {
             Thread worker = Thread.ofVirtual().name("acme " + host).unstarted(() -> runJob(host, work));
             running.put(host, worker);
             worker.start();

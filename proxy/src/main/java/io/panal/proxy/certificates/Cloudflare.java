@@ -25,10 +25,10 @@ import tools.jackson.databind.JsonNode;
 
 /// Cloudflare's API, version 4: `/zones` and `/zones/ID/dns_records`.
 final class Cloudflare implements DnsProvider {
-    static final String TOKEN = "CF_DNS_API_TOKEN";
+    static final String TOKEN_KEY = "CF_DNS_API_TOKEN";
 
-    private static final String BASE = "CLOUDFLARE_BASE_URL";
-    private static final String RESOLVER = "DNS_RESOLVER";
+    private static final String BASE_URL_KEY = "CLOUDFLARE_BASE_URL";
+    private static final String RESOLVER_KEY = "DNS_RESOLVER";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int RESPONSE_BYTES_MAX = 256 << 10;
 
@@ -37,12 +37,12 @@ final class Cloudflare implements DnsProvider {
     private final Optional<InetSocketAddress> server;
 
     Cloudflare(ProviderCredentials credentials) throws IOException {
-        token = credentials.require(TOKEN, "[\\w-]+", "a token, without quotes");
+        token = credentials.require(TOKEN_KEY, "[\\w-]+", "a token, without quotes");
         base = URI.create(
-                credentials.find(BASE).isEmpty()
+                credentials.find(BASE_URL_KEY).isEmpty()
                         ? "https://api.cloudflare.com/client/v4"
-                        : credentials.require(BASE, "https?://\\S*[^/]", "a URL without a slash at its end"));
-        server = credentials.find(RESOLVER).isEmpty() ? Optional.empty() : Optional.of(credentials.requireNameServer(RESOLVER));
+                        : credentials.require(BASE_URL_KEY, "https?://\\S*[^/]", "a URL without a slash at its end"));
+        server = credentials.find(RESOLVER_KEY).isEmpty() ? Optional.empty() : Optional.of(credentials.requireNameServer(RESOLVER_KEY));
     }
 
     @Override

@@ -39,16 +39,16 @@ record DnsChallenges(Map<String, DnsProvider> providers) {
             return Optional.empty();
         }
         Name name = Name.fromString("_acme-challenge." + host.replace("*.", ""), Name.root);
-        DnsProvider asked = zoneOf(name)
+        DnsProvider provider = zoneOf(name)
                 .map(providers::get)
                 .orElse(providers.values().iterator().next());
-        Name target = new DnsLookups(asked.server()).followCnames(name);
+        Name target = new DnsLookups(provider.server()).followCnames(name);
         // A wildcard CNAME, as to a dynamic address, gives way to a record of the name itself.
-        Name place = zoneOf(target).isPresent() ? target : name;
-        if (zoneOf(place).isEmpty() && host.startsWith("*.")) {
+        Name recordName = zoneOf(target).isPresent() ? target : name;
+        if (zoneOf(recordName).isEmpty() && host.startsWith("*.")) {
             throw new IOException("a wildcard needs its zone: panal route settings --dns ZONE=SECRET");
         }
-        return zoneOf(place).map(zone -> new Certificate.TxtRecord(place.toString(), "", zone));
+        return zoneOf(recordName).map(zone -> new Certificate.TxtRecord(recordName.toString(), "", zone));
     }
 
     private Optional<String> zoneOf(Name name) {

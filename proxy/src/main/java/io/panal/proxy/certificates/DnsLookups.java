@@ -30,7 +30,7 @@ import org.xbill.DNS.Type;
 /// @param first see [DnsProvider#server]
 record DnsLookups(Optional<InetSocketAddress> first) {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    private static final int ALIASES_MAX = 8;
+    private static final int CNAME_CHAIN_MAX = 8;
 
     static Resolver resolver(InetSocketAddress server) throws IOException {
         var resolver = new SimpleResolver(resolveAddress(server));
@@ -77,7 +77,7 @@ record DnsLookups(Optional<InetSocketAddress> first) {
     /// Where its CNAME records lead.
     Name followCnames(Name name) throws IOException {
         Name last = name;
-        for (int count = 0; count < ALIASES_MAX; count++) {
+        for (int count = 0; count < CNAME_CHAIN_MAX; count++) {
             List<CNAMERecord> aliases = records(query(last, Type.CNAME), CNAMERecord.class);
             if (aliases.isEmpty()) {
                 return last;

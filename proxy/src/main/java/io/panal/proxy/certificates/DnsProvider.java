@@ -21,15 +21,15 @@ sealed interface DnsProvider permits Rfc2136, Cloudflare {
     /// Sends nothing yet.
     static DnsProvider of(ProviderCredentials credentials) throws IOException {
         try {
-            if (credentials.find(Rfc2136.SERVER).isPresent()) {
+            if (credentials.find(Rfc2136.NAMESERVER_KEY).isPresent()) {
                 return new Rfc2136(credentials);
             }
-            if (credentials.find(Cloudflare.TOKEN).isPresent()) {
+            if (credentials.find(Cloudflare.TOKEN_KEY).isPresent()) {
                 return new Cloudflare(credentials);
             }
         } catch (IllegalArgumentException mayQuoteTheKey) {
             throw credentials.invalidSecretError("has an address, a key or an algorithm that is not valid");
         }
-        throw credentials.invalidSecretError("needs a line %s=... or %s=...".formatted(Rfc2136.SERVER, Cloudflare.TOKEN));
+        throw credentials.invalidSecretError("needs a line %s=... or %s=...".formatted(Rfc2136.NAMESERVER_KEY, Cloudflare.TOKEN_KEY));
     }
 }

@@ -31,7 +31,7 @@ record Http01Precheck(String host, View view) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(3);
-    private static final int NODES_ASKED_MAX = 32;
+    private static final int POLLED_NODES_MAX = 32;
 
     private enum Reply {
         RIGHT,
@@ -61,11 +61,11 @@ record Http01Precheck(String host, View view) {
         }
         if (replies.containsKey(Reply.WRONG) || !replies.containsKey(Reply.RIGHT)) {
             InetAddress address = replies.getOrDefault(Reply.WRONG, addresses.getFirst());
-            String shown = Cidr.formatAddress(address);
+            String addressText = Cidr.formatAddress(address);
             throw new IOException(findNodeAt(address)
                     .map(node -> "%s points to node %s (%s), but Panal does not respond on its port 80: run panal doctor"
-                            .formatted(host, node.hostname(), shown))
-                    .orElse("%s points to %s, which is no node".formatted(host, shown)));
+                            .formatted(host, node.hostname(), addressText))
+                    .orElse("%s points to %s, which is no node".formatted(host, addressText)));
         }
     }
 
@@ -84,14 +84,14 @@ record Http01Precheck(String host, View view) {
     /// Gives the nodes a moment to get a token with their orders. They get them together, so a few speak for all.
     void awaitNodes(String token) throws InterruptedException {
         Deadline end = Deadline.after(PROPAGATION_TIMEOUT);
-        List<Callable<Reply>> questions = view.nodes().all().stream()
+        List<Callable<Reply>> polls = view.nodes().all().stream()
                 .filter(node -> !node.isDown())
-                .limit(NODES_ASKED_MAX)
+                .limit(POLLED_NODES_MAX)
                 .<Callable<Reply>>map(
                         node -> () -> pollToken(InetAddress.ofLiteral(node.status().addr()), token, end))
                 .toList();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
-            var _ = scope.invokeAll(questions);
+            var _ = scope.invokeAll(polls);
         }
     }
 

@@ -48,7 +48,7 @@ final class LocalCa {
     private static final Duration ROOT_VALIDITY = Duration.ofDays(20 * 365);
 
     /// Users import the root, so it cannot be replaced if the clock was ahead when it was made.
-    private static final Instant ROOT_BEGIN = Instant.parse("2025-01-01T00:00:00Z");
+    private static final Instant ROOT_NOT_BEFORE = Instant.parse("2025-01-01T00:00:00Z");
 
     private static final int SERIAL_BITS = 127;
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -74,7 +74,7 @@ final class LocalCa {
                 .map(bytes -> new GeneralSubtree(
                         new GeneralName(GeneralName.iPAddress, new DEROctetString(new byte[2 * bytes]))))
                 .toArray(GeneralSubtree[]::new);
-        var builder = builder(name, name, keys.getPublic(), ROOT_BEGIN, now.plus(ROOT_VALIDITY))
+        var builder = builder(name, name, keys.getPublic(), ROOT_NOT_BEFORE, now.plus(ROOT_VALIDITY))
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                 .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign))
                 .addExtension(Extension.nameConstraints, true, new NameConstraints(domains, addresses))

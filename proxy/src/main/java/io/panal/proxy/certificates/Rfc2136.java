@@ -15,13 +15,13 @@ import org.xbill.DNS.Update;
 
 /// Dynamic updates (RFC 2136), signed with TSIG.
 final class Rfc2136 implements DnsProvider {
-    static final String SERVER = "RFC2136_NAMESERVER";
+    static final String NAMESERVER_KEY = "RFC2136_NAMESERVER";
 
     private final InetSocketAddress server;
     private final TSIG key;
 
     Rfc2136(ProviderCredentials credentials) throws IOException {
-        server = credentials.requireNameServer(SERVER);
+        server = credentials.requireNameServer(NAMESERVER_KEY);
         key = new TSIG(
                 Name.fromString(credentials.find("RFC2136_TSIG_ALGORITHM").orElse("hmac-sha256"), Name.root),
                 credentials.require("RFC2136_TSIG_KEY", "[\\w.-]+", "the key's name"),

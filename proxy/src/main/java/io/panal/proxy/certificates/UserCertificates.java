@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /// Certificates that users bring in a secret: the chain and its key, in PEM.
 public final class UserCertificates {
-    static final String BOTH =
+    static final String CHAIN_AND_KEY_HINT =
             "it needs the chain and the key: cat fullchain.pem key.pem | docker secret create NAME -";
 
     private UserCertificates() {}
@@ -52,7 +52,7 @@ public final class UserCertificates {
         try {
             String text = new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.ISO_8859_1);
             if (!text.contains("PRIVATE KEY")) {
-                throw new IOException("it has no key in PEM; " + BOTH);
+                throw new IOException("it has no key in PEM; " + CHAIN_AND_KEY_HINT);
             }
             return CertificateChains.validate(new CertificateSource.UserSupplied(secret).key(), host, Pem.certificates(text), Pem.key(text));
         } catch (IOException | IllegalArgumentException wrong) {

@@ -22,10 +22,10 @@ record AccessLog(Path file) {
     private static final int TAIL_BYTES = 256 << 10;
 
     /// HAProxy writes its own notices there too.
-    private static final Pattern OF_REQUEST = Pattern.compile("^[0-9-]{10}T[0-9:]{8}Z ");
+    private static final Pattern REQUEST_LINE = Pattern.compile("^[0-9-]{10}T[0-9:]{8}Z ");
 
     /// The last field is only for [TrafficCounter].
-    private static final Pattern WAIT = Pattern.compile("(?<= [A-Za-z-]{2}) -?[0-9]+$");
+    private static final Pattern WAIT_TIME_FIELD = Pattern.compile("(?<= [A-Za-z-]{2}) -?[0-9]+$");
 
     Path createDirectory() throws IOException {
         Path directory = Files.createDirectories(Objects.requireNonNull(file.getParent()));
@@ -64,8 +64,8 @@ record AccessLog(Path file) {
                     new String(in.readNBytes(TAIL_BYTES), StandardCharsets.UTF_8)
                             .lines()
                             .skip(skipped > 0 ? 1 : 0)
-                            .filter(OF_REQUEST.asPredicate())
-                            .map(line -> WAIT.matcher(line).replaceFirst(""))
+                            .filter(REQUEST_LINE.asPredicate())
+                            .map(line -> WAIT_TIME_FIELD.matcher(line).replaceFirst(""))
                             .forEach(lines::add);
                 }
             }

@@ -38,13 +38,13 @@ final class Haproxy {
     private Optional<HaproxyLayout> layout;
 
     /// The certificates whose files are written, by host name.
-    private final Map<String, WrittenCertificate> written = new HashMap<>();
+    private final Map<String, WrittenCertificate> writtenCertificates = new HashMap<>();
 
     /// The certificates that this HAProxy cannot load. One of them must not close the other routes.
-    private final Map<String, String> refused = new TreeMap<>();
+    private final Map<String, String> rejectedCertificates = new TreeMap<>();
 
     /// Disabled servers that still have connections.
-    private final Set<HaproxyLayout.Server> retired = new LinkedHashSet<>();
+    private final Set<HaproxyLayout.Server> drainingServers = new LinkedHashSet<>();
 
     private record WrittenCertificate(String pem, String digest) {}
 
@@ -68,7 +68,7 @@ final class Haproxy {
     }
 
     List<String> hostsWithRejectedCertificates() {
-        return List.copyOf(refused.keySet());
+        return List.copyOf(rejectedCertificates.keySet());
     }
 
     /// Without orders, as after a restart without a leader, starts HAProxy again with what it had.
@@ -86,24 +86,24 @@ final class Haproxy {
             return Set.of();
         }
         files.createDirectories();
-        refused.entrySet()
+        rejectedCertificates.entrySet()
                 .removeIf(certificate ->
                         !certificate.getValue().equals(desired.certificates().get(certificate.getKey())));
         while (true) {
             try {
-                return applySites(desired.withoutCertificates(refused.keySet()));
+                return applySites(desired.withoutCertificates(rejectedCertificates.keySet()));
             } catch (HaproxyProcess.CertificateRefusedException failed) {
                 var certificate = desired.certificates().entrySet().stream()
                         .filter(entry -> files.certificate(entry.getKey()).endsWith(failed.file)
                                 && Files.exists(files.certificate(entry.getKey()))
-                                && !refused.containsKey(entry.getKey()))
+                                && !rejectedCertificates.containsKey(entry.getKey()))
                         .findFirst()
                         .orElseThrow(() -> failed);
                 LOG.log(
                         WARNING,
                         () -> "certificate left out host=%s reason=%s"
                                 .formatted(certificate.getKey(), failed.getMessage()));
-                refused.put(certificate.getKey(), certificate.getValue());
+                rejectedCertificates.put(certificate.getKey(), certificate.getValue());
             }
         }
     }
@@ -112,9 +112,9 @@ final class Haproxy {
         Optional<HaproxyLayout> previous = layout.isPresent() && process.isRunning() ? layout : Optional.empty();
         HaproxyLayout next = layout().withSites(desired, writeCertificates(desired.certificates()), Instant.now());
         // Requests under the former rules are still on their way.
-        Map<String, List<String>> both = new HashMap<>(layout().passwords());
-        both.putAll(next.passwords());
-        passwords.serve(both);
+        Map<String, List<String>> oldAndNewPasswords = new HashMap<>(layout().passwords());
+        oldAndNewPasswords.putAll(next.passwords());
+        passwords.serve(oldAndNewPasswords);
         // Before the change, so that no request waits unheard.
         counter.updateLayout(previous.isPresent() ? next : HaproxyLayout.NONE, process.hasPredecessors());
         if (previous.equals(Optional.of(next))) {
@@ -123,23 +123,23 @@ final class Haproxy {
         layout = Optional.empty();
         files.deleteLayout();
         Set<HaproxyLayout.Server> present = next.servers();
-        Set<HaproxyLayout.Server> gone = previous.orElse(HaproxyLayout.NONE).servers();
-        gone.removeAll(present);
+        Set<HaproxyLayout.Server> removedServers = previous.orElse(HaproxyLayout.NONE).servers();
+        removedServers.removeAll(present);
         if (previous.isPresent()
                 && previous.get().backends().size() == next.backends().size()
                 && previous.get().settings().equals(next.settings())
                 && previous.get().hasDefaultCertificate() == next.hasDefaultCertificate()
                 && previous.get().hasHostlessRoutes() == next.hasHostlessRoutes()
                 && tryChangeAtRuntime(previous.get(), next, desired)) {
-            retired.removeAll(present);
-            retired.addAll(gone);
+            drainingServers.removeAll(present);
+            drainingServers.addAll(removedServers);
         } else {
             start(next);
         }
         layout = Optional.of(next);
         files.writeLayout(next);
         counter.updateLayout(next, process.hasPredecessors());
-        return gone;
+        return removedServers;
     }
 
     /// @return false if HAProxy has refused a step; a reload does them all
@@ -159,24 +159,24 @@ final class Haproxy {
     private void start(HaproxyLayout next) throws IOException, InterruptedException {
         files.write(next);
         process.start();
-        retired.clear();
+        drainingServers.clear();
         LOG.log(INFO, () -> "HAProxy started names=" + next.certificates().size());
     }
 
     /// @return a digest for each host
     private Map<String, String> writeCertificates(Map<String, String> desired) throws IOException {
-        Set<String> gone = new HashSet<>(written.keySet());
+        Set<String> gone = new HashSet<>(writtenCertificates.keySet());
         layout.ifPresent(known -> gone.addAll(known.certificates().keySet()));
         gone.removeAll(desired.keySet());
         for (String host : gone) {
             Files.deleteIfExists(files.certificate(host));
-            written.remove(host);
+            writtenCertificates.remove(host);
         }
         Map<String, String> digests = new TreeMap<>();
         for (var certificate : desired.entrySet()) {
             String host = certificate.getKey();
             String pem = certificate.getValue();
-            WrittenCertificate known = written.get(host);
+            WrittenCertificate known = writtenCertificates.get(host);
             if (known == null || !known.pem().equals(pem) || !Files.exists(files.certificate(host))) {
                 Route.requireHost(host);
                 if (!PEM.matcher(pem).matches()) {
@@ -184,7 +184,7 @@ final class Haproxy {
                 }
                 Files.writeString(files.certificate(host), pem);
                 known = new WrittenCertificate(pem, Hashes.hex(pem));
-                written.put(host, known);
+                writtenCertificates.put(host, known);
             }
             digests.put(host, known.digest());
         }
@@ -194,7 +194,7 @@ final class Haproxy {
     /// Whether a server that gets no more requests is still answering one.
     boolean isBusy(HaproxyLayout.Server server) {
         try {
-            return (retired.contains(server) && socket.isBusy(server))
+            return (drainingServers.contains(server) && socket.isBusy(server))
                     || (process.hasPredecessors()
                             && isConnected(server)
                             && !layout().servers().contains(server));
@@ -222,9 +222,9 @@ final class Haproxy {
         process.checkLiveness();
         process.ensureAppender();
         files.limitMessages();
-        for (HaproxyLayout.Server server : List.copyOf(retired)) {
+        for (HaproxyLayout.Server server : List.copyOf(drainingServers)) {
             if (socket.delete(server)) {
-                retired.remove(server);
+                drainingServers.remove(server);
             }
         }
     }
@@ -248,10 +248,10 @@ final class Haproxy {
             LOG.log(INFO, "HAProxy stopped, because there are no routes");
         }
         layout = Optional.empty();
-        written.clear();
-        refused.clear();
+        writtenCertificates.clear();
+        rejectedCertificates.clear();
         counter.stop();
         passwords.stop();
-        retired.clear();
+        drainingServers.clear();
     }
 }

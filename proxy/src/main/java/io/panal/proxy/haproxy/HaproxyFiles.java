@@ -35,22 +35,22 @@ record HaproxyFiles(Path directory) {
 
     /// A busy connection has four buffers of 48 KB and the state of TLS, and may take a quarter of the host's
     /// memory.
-    private static final long MEMORY_BYTES_FOR_A_CONNECTION = 4 * 200_000;
+    private static final long MEMORY_BYTES_PER_CONNECTION = 4 * 200_000;
 
     /// Two, and one to spare: a HAProxy without free descriptors does not even answer the daemon.
-    private static final int DESCRIPTORS_OF_A_CONNECTION = 3;
+    private static final int DESCRIPTORS_PER_CONNECTION = 3;
     /// They all connect to one new task at the same moment.
-    private static final int WAITING_MAX = 4000;
+    private static final int WAITING_REQUESTS_MAX = 4000;
 
     /// Half of what an nginx takes by default, so that one client cannot fill the application either.
-    private static final int OF_ONE_CLIENT_MAX = 500;
+    private static final int DEFAULT_CLIENT_LIMIT_MAX = 500;
     /// Twice the streams that a browser opens on one connection of HTTP/2.
-    private static final int OF_ONE_CLIENT_MIN = 200;
+    private static final int DEFAULT_CLIENT_LIMIT_MIN = 200;
 
     private static final int DETOURS_MAX = 1000;
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
     private static final int THREADS_MAX = 8;
-    private static final int NOBODY = 65_534;
+    private static final int NOBODY_UID = 65_534;
 
     record Protocol(String prefix, String options, String alpn) {
         String backendName(int number) {
@@ -141,20 +141,20 @@ record HaproxyFiles(Path directory) {
     private static String renderTemplate(HttpsSettings settings) throws IOException {
         long connections = Math.clamp(
                 Math.min(
-                        CgroupLimits.memoryBytes() / MEMORY_BYTES_FOR_A_CONNECTION,
-                        OpenFileLimit.read() / DESCRIPTORS_OF_A_CONNECTION),
+                        CgroupLimits.memoryBytes() / MEMORY_BYTES_PER_CONNECTION,
+                        OpenFileLimit.read() / DESCRIPTORS_PER_CONNECTION),
                 1024,
                 50_000);
         boolean hasIpv6 = Files.exists(Path.of("/proc/net/if_inet6"));
         boolean hasUser = Files.readAllLines(Path.of("/etc/passwd"), StandardCharsets.ISO_8859_1).stream()
                 .anyMatch(line -> line.startsWith("haproxy:"));
-        int ofOneClient =
-                settings.clientLimit().orElse(Math.clamp(connections / 16, OF_ONE_CLIENT_MIN, OF_ONE_CLIENT_MAX));
+        int clientLimit =
+                settings.clientLimit().orElse(Math.clamp(connections / 16, DEFAULT_CLIENT_LIMIT_MIN, DEFAULT_CLIENT_LIMIT_MAX));
         long detours = Math.min(DETOURS_MAX, connections / 8);
         return Template.TEXT
                 .replace(
                         "@USER@",
-                        hasUser ? "user haproxy\n    group haproxy" : "uid %d\n    gid %d".formatted(NOBODY, NOBODY))
+                        hasUser ? "user haproxy\n    group haproxy" : "uid %d\n    gid %d".formatted(NOBODY_UID, NOBODY_UID))
                 .replace(
                         "@THREADS@",
                         Integer.toString(
@@ -162,8 +162,8 @@ record HaproxyFiles(Path directory) {
                 .replace("@CONNECTIONS@", Long.toString(connections))
                 .replace("@PUBLIC_CONNECTIONS@", Long.toString(connections - 2 * detours))
                 .replace("@DETOURS@", Long.toString(detours))
-                .replace("@OF_ONE_CLIENT@", Integer.toString(ofOneClient))
-                .replace("@WAITING@", Long.toString(Math.min(WAITING_MAX, connections / 4)))
+                .replace("@OF_ONE_CLIENT@", Integer.toString(clientLimit))
+                .replace("@WAITING@", Long.toString(Math.min(WAITING_REQUESTS_MAX, connections / 4)))
                 .replace("@HAS_IPV6@", hasIpv6 ? "1" : "0")
                 .replace("@HAS_TRUSTED@", settings.trustedProxies().isEmpty() ? "0" : "1")
                 .replace("@HAS_PROXY_PROTOCOL@", settings.expectsProxyProtocol() ? "1" : "0");

@@ -37,24 +37,24 @@ record HaproxyLayout(
     static final HaproxyLayout NONE = new HaproxyLayout(List.of(), Map.of(), Map.of(), Map.of(), HttpsSettings.NONE);
 
     /// By the name of a backend, until when requests wait for a task, in seconds since 1970.
-    private static final String AWAITED = "awaited.map";
+    private static final String AWAITED_MAP = "awaited.map";
     /// In place of that time: each request waits for itself, and asks for a task. `routes.lua` knows this number.
     private static final String ON_DEMAND = "99999999999";
 
-    private static final String CHALLENGES = "challenges.map";
+    private static final String CHALLENGES_MAP = "challenges.map";
     /// The backend of each target.
-    private static final String TARGETS = "targets.map";
+    private static final String TARGETS_MAP = "targets.map";
     /// See [RuleLines].
-    private static final String RULES = "rules.map";
+    private static final String RULES_MAP = "rules.map";
     /// The backend of each key of a route, and the id of its rules.
-    private static final String ROUTES = "routes.map";
+    private static final String ROUTES_MAP = "routes.map";
     /// See [Sites#nodes].
-    private static final String NODES = "nodes.map";
+    private static final String NODES_MAP = "nodes.map";
 
     /// Each may refer to those before it.
-    static final List<String> MAPS = List.of(NODES, AWAITED, CHALLENGES, TARGETS, RULES, ROUTES);
+    static final List<String> MAPS = List.of(NODES_MAP, AWAITED_MAP, CHALLENGES_MAP, TARGETS_MAP, RULES_MAP, ROUTES_MAP);
 
-    private static final int SPARE_MIN = 16;
+    private static final int SPARE_BACKENDS_MIN = 16;
 
     /// From the moment in which a service loses its last task. By default a task has 10 s to stop, and the next one's
     /// health is checked after 30 s. Clients and proxies often give up after a minute.
@@ -104,7 +104,7 @@ record HaproxyLayout(
         }
         int missing = desired.servers().size() - numbers.size() - spare.size();
         for (int more = missing > 0
-                        ? missing + Math.max(SPARE_MIN, desired.servers().size() / 4)
+                        ? missing + Math.max(SPARE_BACKENDS_MIN, desired.servers().size() / 4)
                         : 0;
                 more > 0;
                 more--) {
@@ -117,27 +117,27 @@ record HaproxyLayout(
         return new HaproxyLayout(next, buildMaps(desired, numbers, now), digests, desired.passwords(), desired.settings());
     }
 
-    private Map<String, Map<String, String>> buildMaps(Sites desired, Map<String, Integer> numbers, Instant now) {
+    private Map<String, Map<String, String>> buildMaps(Sites desired, Map<String, Integer> backendNumbers, Instant now) {
         Map<String, String> targets = new TreeMap<>();
         Map<String, String> rules = new TreeMap<>();
         Map<String, String> routes = new TreeMap<>();
-        numbers.forEach((target, number) -> targets.put(target, "b" + number));
+        backendNumbers.forEach((target, number) -> targets.put(target, "b" + number));
         desired.routes().forEach((key, site) -> {
             site.rules().addTo(rules);
             routes.put(key, targets.get(site.target()) + site.rules().suffix());
         });
         return Map.of(
-                NODES,
+                NODES_MAP,
                 desired.nodes(),
-                AWAITED,
-                buildAwaitedMap(desired, numbers, now),
-                CHALLENGES,
+                AWAITED_MAP,
+                buildAwaitedMap(desired, backendNumbers, now),
+                CHALLENGES_MAP,
                 desired.challenges(),
-                TARGETS,
+                TARGETS_MAP,
                 targets,
-                RULES,
+                RULES_MAP,
                 rules,
-                ROUTES,
+                ROUTES_MAP,
                 routes);
     }
 
@@ -150,7 +150,7 @@ record HaproxyLayout(
         Map<String, String> byService = new HashMap<>();
         for (int number = 0; number < backends.size(); number++) {
             Backend backend = backends.get(number);
-            String until = map(AWAITED).get("b" + number);
+            String until = map(AWAITED_MAP).get("b" + number);
             if (until != null || !backend.servers().isEmpty()) {
                 byService.put(
                         Sites.serviceIdOf(backend.target()),
@@ -174,21 +174,21 @@ record HaproxyLayout(
 
     /// Returns whether requests need a lookup without their host. A change needs a reload.
     boolean hasHostlessRoutes() {
-        return map(ROUTES).keySet().stream().anyMatch(key -> key.startsWith(Route.ANY_HOST + "/"));
+        return map(ROUTES_MAP).keySet().stream().anyMatch(key -> key.startsWith(Route.ANY_HOST + "/"));
     }
 
     boolean hasGuards() {
-        return map(RULES).values().stream().anyMatch(RuleLines::isGuard);
+        return map(RULES_MAP).values().stream().anyMatch(RuleLines::isGuard);
     }
 
     boolean hasSleepingServices() {
-        return map(AWAITED).containsValue(ON_DEMAND);
+        return map(AWAITED_MAP).containsValue(ON_DEMAND);
     }
 
     /// The targets for whose tasks requests still wait.
     List<String> awaitedTargets(Instant now) {
         return IntStream.range(0, backends.size())
-                .filter(number -> Long.parseLong(map(AWAITED).getOrDefault("b" + number, "0")) > now.getEpochSecond())
+                .filter(number -> Long.parseLong(map(AWAITED_MAP).getOrDefault("b" + number, "0")) > now.getEpochSecond())
                 .mapToObj(number -> backends.get(number).target())
                 .toList();
     }

@@ -27,7 +27,7 @@ final class HaproxyProcess {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration IDLE_SILENCE = Duration.ofSeconds(20);
+    private static final Duration HANG_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final Pattern CERTIFICATE_FILE = Pattern.compile("[0-9a-f]{32}\\.pem");
 
@@ -36,7 +36,7 @@ final class HaproxyProcess {
     private final HaproxyProgram program;
     private Optional<ProcessHandle> current = Optional.empty();
     private Optional<ProcessHandle> appender = Optional.empty();
-    private Optional<UnresponsivePeriod> silence = Optional.empty();
+    private Optional<UnresponsivePeriod> unresponsivePeriod = Optional.empty();
     private boolean isHung;
 
     /// Processes from before a reload. They serve their remaining connections, and have no socket for questions.
@@ -84,7 +84,7 @@ final class HaproxyProcess {
     }
 
     boolean isUnresponsive() {
-        return silence.isPresent();
+        return unresponsivePeriod.isPresent();
     }
 
     /// A silent process no longer counts as running once it has stopped using the processor. A busy one is left
@@ -92,21 +92,21 @@ final class HaproxyProcess {
     ///
     /// @throws IOException if it does not answer
     void checkLiveness() throws IOException {
-        Optional<Duration> before = readCpuTime();
-        var begun = new UnresponsivePeriod(before, Deadline.after(IDLE_SILENCE));
+        Optional<Duration> cpuTimeBefore = readCpuTime();
+        var newPeriod = new UnresponsivePeriod(cpuTimeBefore, Deadline.after(HANG_TIMEOUT));
         if (new HaproxySocket(files).queryProcess().isPresent()) {
-            silence = Optional.empty();
+            unresponsivePeriod = Optional.empty();
             isHung = false;
             return;
         }
-        UnresponsivePeriod known = silence.filter(earlier -> earlier.cpuTime().equals(before)).orElse(begun);
-        silence = Optional.of(known);
+        UnresponsivePeriod period = unresponsivePeriod.filter(earlier -> earlier.cpuTime().equals(cpuTimeBefore)).orElse(newPeriod);
+        unresponsivePeriod = Optional.of(period);
         boolean isHeld = current.flatMap(process -> ProcessStatus.of((int) process.pid()))
                 .filter(ProcessStatus::isHeld)
                 .isPresent();
         // Without its socket it can never be changed again.
         isHung = !Files.exists(files.socket())
-                || (known.cpuTime().equals(readCpuTime()) && (isHeld || known.end().isOver()));
+                || (period.cpuTime().equals(readCpuTime()) && (isHeld || period.end().isOver()));
         throw new IOException(isHung ? "HAProxy hangs, and will be replaced" : "HAProxy does not respond");
     }
 
@@ -158,7 +158,7 @@ final class HaproxyProcess {
         awaitResponse(started);
         previous.ifPresent(predecessors::add);
         current = Optional.of(started.toHandle());
-        silence = Optional.empty();
+        unresponsivePeriod = Optional.empty();
         isHung = false;
     }
 

@@ -32,15 +32,15 @@ import java.util.stream.Stream;
 /// HAProxy has no status codes, so each command names the answer that means success.
 record HaproxySocket(HaproxyFiles files, Duration timeout) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Pattern PROCESS = Pattern.compile("(?m)^Pid: ([0-9]{1,9})$");
+    private static final Pattern PID_LINE = Pattern.compile("(?m)^Pid: ([0-9]{1,9})$");
 
     /// The columns `scur` and `stot` of `show stat`.
-    private static final int REQUESTS_COLUMN = 4;
+    private static final int OPEN_REQUESTS_COLUMN = 4;
 
     private static final int TOTAL_COLUMN = 7;
 
     /// A line of commands must fit into one buffer.
-    private static final int BACKENDS_AT_ONCE = 100;
+    private static final int BACKENDS_PER_QUERY_MAX = 100;
 
     HaproxySocket(HaproxyFiles files) {
         this(files, TIMEOUT);
@@ -52,19 +52,19 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
                 var selector = Selector.open()) {
             channel.configureBlocking(false);
             channel.connect(UnixDomainSocketAddress.of(files.socket()));
-            var question = ByteBuffer.wrap((command + "\n").getBytes(StandardCharsets.UTF_8));
+            var request = ByteBuffer.wrap((command + "\n").getBytes(StandardCharsets.UTF_8));
             var response = new ByteArrayOutputStream();
-            var piece = ByteBuffer.allocate(4096);
+            var buffer = ByteBuffer.allocate(4096);
             while (!end.isOver() && !Thread.currentThread().isInterrupted()) {
-                channel.write(question);
-                int count = channel.read(piece.clear());
+                channel.write(request);
+                int count = channel.read(buffer.clear());
                 if (count < 0) {
                     return response.toString(StandardCharsets.UTF_8).strip();
                 }
-                response.write(piece.array(), 0, count);
+                response.write(buffer.array(), 0, count);
                 if (count == 0) {
                     channel.register(
-                            selector, SelectionKey.OP_READ | (question.hasRemaining() ? SelectionKey.OP_WRITE : 0));
+                            selector, SelectionKey.OP_READ | (request.hasRemaining() ? SelectionKey.OP_WRITE : 0));
                     selector.select(_ -> {}, Math.max(1, end.remaining().toMillis()));
                 }
             }
@@ -84,7 +84,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     /// The process that listens on the socket; empty if none answers.
     Optional<ProcessHandle> queryProcess() {
         try {
-            return PROCESS.matcher(send("show info"))
+            return PID_LINE.matcher(send("show info"))
                     .results()
                     .findFirst()
                     .flatMap(found -> ProcessHandle.of(Long.parseLong(found.group(1))));
@@ -99,21 +99,21 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     /// @param pems the certificates by host name
     void change(HaproxyLayout previous, HaproxyLayout next, Map<String, String> pems) throws IOException {
         for (var certificate : next.certificates().entrySet()) {
-            String known = previous.certificates().get(certificate.getKey());
-            if (!certificate.getValue().equals(known)) {
-                installCertificate(certificate.getKey(), Objects.requireNonNull(pems.get(certificate.getKey())), known == null);
+            String previousDigest = previous.certificates().get(certificate.getKey());
+            if (!certificate.getValue().equals(previousDigest)) {
+                installCertificate(certificate.getKey(), Objects.requireNonNull(pems.get(certificate.getKey())), previousDigest == null);
             }
         }
 
-        Set<HaproxyLayout.Server> had = previous.servers();
-        Set<HaproxyLayout.Server> has = next.servers();
-        for (HaproxyLayout.Server server : has) {
-            if (!had.remove(server)) {
+        Set<HaproxyLayout.Server> obsoleteServers = previous.servers();
+        Set<HaproxyLayout.Server> desiredServers = next.servers();
+        for (HaproxyLayout.Server server : desiredServers) {
+            if (!obsoleteServers.remove(server)) {
                 add(server);
             }
         }
         changeMaps(previous, next);
-        for (HaproxyLayout.Server server : had) {
+        for (HaproxyLayout.Server server : obsoleteServers) {
             for (var protocol : HaproxyFiles.PROTOCOLS) {
                 run("disable server " + qualifiedServerName(protocol, server));
             }
@@ -149,10 +149,10 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         }
     }
 
-    /// @param ledUntil until when HAProxy tells other nodes that this one has a leader
-    void updateContactState(boolean isCutOff, Instant ledUntil) throws IOException {
+    /// @param leaderLeaseEnd until when HAProxy tells other nodes that this one has a leader
+    void updateContactState(boolean isCutOff, Instant leaderLeaseEnd) throws IOException {
         run("set map contact.map cut-off %s; set map contact.map led-until %s"
-                .formatted(isCutOff, ledUntil.getEpochSecond()));
+                .formatted(isCutOff, leaderLeaseEnd.getEpochSecond()));
     }
 
     private void installCertificate(String host, String pem, boolean isNew) throws IOException {
@@ -189,7 +189,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
             String prefix = backend + "," + server.name() + ",";
             if (send("show stat %s 4 -1".formatted(backend))
                     .lines()
-                    .anyMatch(line -> line.startsWith(prefix) && !line.split(",", -1)[REQUESTS_COLUMN].equals("0"))) {
+                    .anyMatch(line -> line.startsWith(prefix) && !line.split(",", -1)[OPEN_REQUESTS_COLUMN].equals("0"))) {
                 return true;
             }
         }
@@ -206,11 +206,11 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     /// The requests, by the number of each of these backends.
     Map<Integer, RequestCounts> queryRequestCounts(List<Integer> backends) throws IOException {
         Map<Integer, RequestCounts> counts = new HashMap<>();
-        for (List<Integer> some : backends.stream()
-                .gather(Gatherers.windowFixed(BACKENDS_AT_ONCE))
+        for (List<Integer> chunk : backends.stream()
+                .gather(Gatherers.windowFixed(BACKENDS_PER_QUERY_MAX))
                 .toList()) {
             Map<String, Integer> numbers = new HashMap<>();
-            some.forEach(number ->
+            chunk.forEach(number ->
                     HaproxyFiles.PROTOCOLS.forEach(protocol -> numbers.put(protocol.backendName(number), number)));
             String response = send(numbers.keySet().stream()
                     .map("show stat %s 2 -1"::formatted)
@@ -221,7 +221,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
                     .forEach(columns -> counts.merge(
                             numbers.get(columns[0]),
                             new RequestCounts(
-                                    Integer.parseInt(columns[REQUESTS_COLUMN]), Long.parseLong(columns[TOTAL_COLUMN])),
+                                    Integer.parseInt(columns[OPEN_REQUESTS_COLUMN]), Long.parseLong(columns[TOTAL_COLUMN])),
                             RequestCounts::plus));
         }
         if (counts.size() < backends.size()) {

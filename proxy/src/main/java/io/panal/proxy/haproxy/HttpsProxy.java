@@ -49,7 +49,7 @@ public final class HttpsProxy implements AutoCloseable {
     private final AccessLog log;
     private final NodeListeners listeners;
     private final TaskPortChecker ports;
-    private final Supplier<Set<InetAddress>> unresponsive;
+    private final Supplier<Set<InetAddress>> unresponsiveHosts;
     private final RequestCounter counter;
     private final MovingAddresses addresses;
     private final ReentrantLock lock = new ReentrantLock();
@@ -58,11 +58,11 @@ public final class HttpsProxy implements AutoCloseable {
     private Optional<Thread> thread = Optional.empty();
     private boolean isClosed;
     private volatile String problem = "";
-    private volatile boolean isSilent;
-    private volatile NetworkOrders ordered = NetworkOrders.NONE;
+    private volatile boolean isUnresponsive;
+    private volatile NetworkOrders latestOrders = NetworkOrders.NONE;
     private volatile HaproxyLayout applied = HaproxyLayout.NONE;
     private volatile Supplier<Session> session = () -> Session.SEEKING;
-    private volatile Supplier<Surroundings> around = () -> Surroundings.NONE;
+    private volatile Supplier<Surroundings> surroundings = () -> Surroundings.NONE;
 
     private record Order(Sites sites, List<AddressOrder> addresses, Runnable done) {}
 
@@ -71,15 +71,15 @@ public final class HttpsProxy implements AutoCloseable {
 
     /// Goes on with the HAProxy that an earlier daemon has left.
     ///
-    /// @param run the daemon's exec-root
-    /// @param data its data root, for the access log
-    public HttpsProxy(Path run, Path data, Dataplane dataplane) throws IOException {
-        this.addresses = new MovingAddresses(run);
-        this.files = new HaproxyFiles(run.resolve("https").toAbsolutePath());
-        this.log = new AccessLog(data.resolve("https").resolve("access.log").toAbsolutePath());
+    /// @param execRoot the daemon's exec-root
+    /// @param dataRoot its data root, for the access log
+    public HttpsProxy(Path execRoot, Path dataRoot, Dataplane dataplane) throws IOException {
+        this.addresses = new MovingAddresses(execRoot);
+        this.files = new HaproxyFiles(execRoot.resolve("https").toAbsolutePath());
+        this.log = new AccessLog(dataRoot.resolve("https").resolve("access.log").toAbsolutePath());
         this.listeners = dataplane.listeners();
         this.ports = new TaskPortChecker(dataplane);
-        this.unresponsive = dataplane::unresponsiveHosts;
+        this.unresponsiveHosts = dataplane::unresponsiveHosts;
         this.counter = new RequestCounter(files);
         if (Files.exists(files.directory())) {
             thread = Optional.of(start());
@@ -96,7 +96,7 @@ public final class HttpsProxy implements AutoCloseable {
     ///     also if HAProxy cannot run, because it sends no requests then
     public void submitOrders(NetworkOrders orders, Runnable done) {
         Sites sites = Sites.of(orders);
-        ordered = orders;
+        latestOrders = orders;
         lock.lock();
         try {
             if (thread.isEmpty() && sites.routes().isEmpty()) {
@@ -113,9 +113,9 @@ public final class HttpsProxy implements AutoCloseable {
     }
 
     /// Lets the readiness probe follow this node's contact with the swarm. The suppliers must not block.
-    public void watchSwarmContact(Supplier<Session> withLeader, Supplier<Surroundings> surroundings) {
-        around = surroundings;
-        session = withLeader;
+    public void watchSwarmContact(Supplier<Session> leaderSession, Supplier<Surroundings> currentSurroundings) {
+        surroundings = currentSurroundings;
+        session = leaderSession;
     }
 
     /// Ends HAProxy, because this node has left its swarm. Waits for that.
@@ -136,17 +136,17 @@ public final class HttpsProxy implements AutoCloseable {
         String busy = "HAProxy is too busy to respond to the daemon: `panal route logs` shows its clients";
         return Optional.of(problem)
                 .filter(text -> !text.isEmpty())
-                .or(() -> isSilent ? Optional.of(busy) : Optional.empty());
+                .or(() -> isUnresponsive ? Optional.of(busy) : Optional.empty());
     }
 
     /// By the name of a route, a sentence about a ready task of this node that does not listen on the route's port.
     public Map<String, String> closedPorts() {
-        return ports.findClosedRoutePorts(ordered);
+        return ports.findClosedRoutePorts(latestOrders);
     }
 
     /// The services with a ready task on this node that listens on none of its published ports.
     public List<io.panal.core.model.Condition> closedPublishedPorts() {
-        return ports.findClosedPublishedPorts(ordered);
+        return ports.findClosedPublishedPorts(latestOrders);
     }
 
     /// Whether requests wait for a task of a service, because its last one is being replaced.
@@ -201,10 +201,10 @@ public final class HttpsProxy implements AutoCloseable {
         private final IsolationMonitor contact = new IsolationMonitor(files);
         private final Deque<Drain> drains = new ArrayDeque<>();
         private Optional<Sites> desired = Optional.empty();
-        private Set<InetAddress> avoided = Set.of();
+        private Set<InetAddress> avoidedHosts = Set.of();
         private Optional<Deadline> retry = Optional.empty();
-        private Deadline tidying = Deadline.after(RETRY_DELAY);
-        private boolean isOpen;
+        private Deadline nextMaintenance = Deadline.after(RETRY_DELAY);
+        private boolean isFirewallOpen;
 
         void run() throws InterruptedException {
             while (true) {
@@ -212,19 +212,19 @@ public final class HttpsProxy implements AutoCloseable {
                 Optional<Order> order = pollOrder(drains.isEmpty() ? POLL_INTERVAL : DRAIN_POLL_INTERVAL);
                 boolean isNew = order.isPresent() && !order.map(Order::sites).equals(desired);
                 // The leader may have died with the host, so its orders come seconds later.
-                Set<InetAddress> silent = unresponsive.get();
-                isNew |= !silent.equals(avoided);
-                avoided = silent;
+                Set<InetAddress> currentlyUnresponsive = unresponsiveHosts.get();
+                isNew |= !currentlyUnresponsive.equals(avoidedHosts);
+                avoidedHosts = currentlyUnresponsive;
                 desired = order.map(Order::sites).or(() -> desired);
-                order.ifPresent(_ -> counter.traffic().updateRoutes(Sites.proxiedServices(ordered)));
+                order.ifPresent(_ -> counter.traffic().updateRoutes(Sites.proxiedServices(latestOrders)));
                 boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isNeeded() && !haproxy.isRunning());
-                Set<HaproxyLayout.Server> gone = isNew || isDue ? reconcile() : Set.of();
+                Set<HaproxyLayout.Server> removedServers = isNew || isDue ? reconcile() : Set.of();
                 order.ifPresent(current -> addresses.submitOrders(current.addresses(), isNeeded()));
                 order.ifPresent(current ->
-                        drains.add(new Drain(new HashSet<>(gone), Deadline.after(DRAIN_TIMEOUT), current.done())));
+                        drains.add(new Drain(new HashSet<>(removedServers), Deadline.after(DRAIN_TIMEOUT), current.done())));
                 completeDrains();
                 runMaintenanceIfDue();
-                isSilent = isOpen && haproxy.isUnresponsive();
+                isUnresponsive = isFirewallOpen && haproxy.isUnresponsive();
             }
         }
 
@@ -236,7 +236,7 @@ public final class HttpsProxy implements AutoCloseable {
             Set<HaproxyLayout.Server> gone = Set.of();
             try {
                 if (desired.isPresent()) {
-                    gone = haproxy.reconcile(desired.get().withoutTasksOn(avoided, ordered));
+                    gone = haproxy.reconcile(desired.get().withoutTasksOn(avoidedHosts, latestOrders));
                 } else {
                     haproxy.restartWithLastLayout();
                 }
@@ -267,8 +267,8 @@ public final class HttpsProxy implements AutoCloseable {
         private void updateFirewall() {
             // Another program's ports must not be opened for it.
             boolean isServing = isNeeded() && haproxy.isRunning();
-            if (isServing != isOpen) {
-                isOpen = isServing;
+            if (isServing != isFirewallOpen) {
+                isFirewallOpen = isServing;
                 listeners.setPort(NodeListeners.Purpose.HTTP, isServing ? Optional.of(80) : Optional.empty());
                 listeners.setPort(NodeListeners.Purpose.HTTPS, isServing ? Optional.of(443) : Optional.empty());
             }
@@ -286,8 +286,8 @@ public final class HttpsProxy implements AutoCloseable {
         }
 
         private void runMaintenanceIfDue() {
-            if (isOpen && tidying.isOver()) {
-                tidying = Deadline.after(RETRY_DELAY);
+            if (isFirewallOpen && nextMaintenance.isOver()) {
+                nextMaintenance = Deadline.after(RETRY_DELAY);
                 try {
                     haproxy.runMaintenance();
                     counter.traffic().read(log.file());
@@ -297,7 +297,7 @@ public final class HttpsProxy implements AutoCloseable {
                     // Without a layout, HAProxy may have the configuration of another release.
                     if (!haproxy.layout().equals(HaproxyLayout.NONE)) {
                         contact.updateReadiness(
-                                session.get(), around.get(), haproxy.layout().hasGuards());
+                                session.get(), surroundings.get(), haproxy.layout().hasGuards());
                     }
                 } catch (IOException failed) {
                     LOG.log(WARNING, () -> "could not look after HAProxy reason=" + failed.getMessage());

@@ -30,11 +30,11 @@ final class IsolationMonitor {
     private static final Duration LEADER_LEASE = Duration.ofSeconds(6);
 
     private static final int TIMEOUT_MILLIS = 900;
-    private static final String QUESTION = "GET / HTTP/1.1\r\nHost: panal-leader\r\nConnection: close\r\n\r\n";
-    private static final String HAS_LEADER = "HTTP/1.1 204";
+    private static final String LEADER_PROBE_REQUEST = "GET / HTTP/1.1\r\nHost: panal-leader\r\nConnection: close\r\n\r\n";
+    private static final String HAS_LEADER_STATUS_LINE = "HTTP/1.1 204";
 
     private final HaproxyFiles files;
-    private Surroundings saved = Surroundings.NONE;
+    private Surroundings savedSurroundings = Surroundings.NONE;
     private boolean wasCutOff;
 
     IsolationMonitor(HaproxyFiles files) {
@@ -42,11 +42,11 @@ final class IsolationMonitor {
     }
 
     /// Takes two seconds if the session is lost and a neighbour is silent.
-    void updateReadiness(Session session, Surroundings around, boolean hasGuards) throws IOException {
+    void updateReadiness(Session session, Surroundings surroundings, boolean hasGuards) throws IOException {
         // A daemon that starts while it is cut off learns no neighbours.
-        if (!around.equals(Surroundings.NONE) && !(around.equals(saved) && Files.exists(files.neighbours()))) {
-            Files.write(files.neighbours(), Codec.BINARY.write(around));
-            saved = around;
+        if (!surroundings.equals(Surroundings.NONE) && !(surroundings.equals(savedSurroundings) && Files.exists(files.neighbours()))) {
+            Files.write(files.neighbours(), Codec.BINARY.write(surroundings));
+            savedSurroundings = surroundings;
         }
         if (session == Session.SEEKING) {
             return;
@@ -88,9 +88,9 @@ final class IsolationMonitor {
         try (var socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral(peer.address()), 80), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
-            socket.getOutputStream().write(QUESTION.getBytes(US_ASCII));
-            String response = new String(socket.getInputStream().readNBytes(HAS_LEADER.length()), US_ASCII);
-            return response.equals(HAS_LEADER) ? Neighbour.HAS_LEADER : Neighbour.ALIVE;
+            socket.getOutputStream().write(LEADER_PROBE_REQUEST.getBytes(US_ASCII));
+            String response = new String(socket.getInputStream().readNBytes(HAS_LEADER_STATUS_LINE.length()), US_ASCII);
+            return response.equals(HAS_LEADER_STATUS_LINE) ? Neighbour.HAS_LEADER : Neighbour.ALIVE;
         } catch (IOException | IllegalArgumentException _) {
             // A firewall may open port 80 only to the load balancer.
             return PeerProbes.probeTcpPort(peer.address(), peer.port()) == Candidacy.ProbeResult.SILENT

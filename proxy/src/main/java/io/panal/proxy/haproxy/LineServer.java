@@ -20,8 +20,8 @@ import java.util.function.UnaryOperator;
 /// Answers `routes.lua` on a Unix socket in HAProxy's root directory: one line for one line, on one thread.
 final class LineServer {
     private static final System.Logger LOG = System.getLogger(LineServer.class.getName());
-    private static final int QUEUE = 128;
-    private static final int QUESTION_BYTES_MAX = 1024;
+    private static final int BACKLOG = 128;
+    private static final int REQUEST_BYTES_MAX = 1024;
 
     private final Path socket;
     private final UnaryOperator<String> responder;
@@ -41,7 +41,7 @@ final class LineServer {
             Files.deleteIfExists(socket);
             var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
             try {
-                server.bind(UnixDomainSocketAddress.of(socket), QUEUE);
+                server.bind(UnixDomainSocketAddress.of(socket), BACKLOG);
                 Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw-rw-"));
             } catch (IOException failed) {
                 server.close();
@@ -74,9 +74,9 @@ final class LineServer {
 
     private void respond(SocketChannel haproxy) {
         try (haproxy) {
-            var question = ByteBuffer.allocate(QUESTION_BYTES_MAX);
-            while (haproxy.read(question) > 0) {
-                String line = new String(question.array(), 0, question.position(), ISO_8859_1);
+            var request = ByteBuffer.allocate(REQUEST_BYTES_MAX);
+            while (haproxy.read(request) > 0) {
+                String line = new String(request.array(), 0, request.position(), ISO_8859_1);
                 if (line.endsWith("\n")) {
                     haproxy.write(UTF_8.encode(responder.apply(line.strip()) + "\n"));
                     return;

@@ -58,13 +58,13 @@ final class PasswordChecker {
         server.stop();
     }
 
-    private String respond(String[] question) {
-        List<String> users = passwords.get(question[0]);
-        if (users == null || question.length < 2) {
+    private String respond(String[] request) {
+        List<String> users = passwords.get(request[0]);
+        if (users == null || request.length < 2) {
             return "unknown";
         }
         try {
-            return authenticate(Base64.getDecoder().decode(question[1]), users)
+            return authenticate(Base64.getDecoder().decode(request[1]), users)
                     .map(name -> "right " + name)
                     .orElse("wrong");
         } catch (IllegalArgumentException malformed) {

@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
 /// HAProxy's statistics have the requests that have reached a task. For those that wait for one, `routes.lua`
 /// sends the line `BACKEND COUNT` at the first, and then once a second.
 public final class RequestCounter {
-    private static final Duration RETENTION = Duration.ofMillis(2500);
-    private static final Pattern WAITING = Pattern.compile("b([0-9]{1,6}) ([0-9]{1,6})");
+    private static final Duration WAITING_REPORT_TTL = Duration.ofMillis(2500);
+    private static final Pattern WAITING_REPORT_LINE = Pattern.compile("b([0-9]{1,6}) ([0-9]{1,6})");
 
     private final HaproxySocket socket;
     private final LineServer server;
@@ -43,9 +43,9 @@ public final class RequestCounter {
         server = new LineServer(files.waitingSocket(), this::onWaitingReport);
     }
 
-    /// @param called when requests begin to wait for a service; must not block
-    public void onWaiting(Runnable called) {
-        listener = called;
+    /// @param callback when requests begin to wait for a service; must not block
+    public void onWaiting(Runnable callback) {
+        listener = callback;
     }
 
     public TrafficCounter traffic() {
@@ -68,12 +68,12 @@ public final class RequestCounter {
     }
 
     private String onWaitingReport(String line) {
-        Matcher parts = WAITING.matcher(line);
+        Matcher parts = WAITING_REPORT_LINE.matcher(line);
         List<HaproxyLayout.Backend> backends = layout.backends();
         if (parts.matches() && Integer.parseInt(parts.group(1)) < backends.size()) {
             String target = backends.get(Integer.parseInt(parts.group(1))).target();
             WaitingRequests previous =
-                    waiting.put(target, new WaitingRequests(Integer.parseInt(parts.group(2)), Deadline.after(RETENTION)));
+                    waiting.put(target, new WaitingRequests(Integer.parseInt(parts.group(2)), Deadline.after(WAITING_REPORT_TTL)));
             if (previous == null || previous.expiry().isOver()) {
                 listener.run();
             }

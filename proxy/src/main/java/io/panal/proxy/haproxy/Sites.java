@@ -40,7 +40,7 @@ record Sites(
     static final Sites NONE = empty(HttpsSettings.NONE);
 
     /// A target that never has a task.
-    private static final String CLOSED = "closed";
+    private static final String CLOSED_TARGET = "closed";
 
     /// Ends a target whose tasks speak TLS.
     static final String TLS_SUFFIX = ":tls";
@@ -97,16 +97,16 @@ record Sites(
 
     /// Makes a key respond with 503, unless a route has it.
     private void addClosedRoute(String key) {
-        routes.putIfAbsent(key, new Site(CLOSED, new RuleLines(List.of(), false, false, false)));
-        servers.put(CLOSED, List.of());
+        routes.putIfAbsent(key, new Site(CLOSED_TARGET, new RuleLines(List.of(), false, false, false)));
+        servers.put(CLOSED_TARGET, List.of());
     }
 
     /// Gives the paths that a host's route excludes to the routes without a host that have them.
-    private void addHostlessPaths(List<Route> all) {
+    private void addHostlessPaths(List<Route> allRoutes) {
         Map<String, Site> hostless = new TreeMap<>(routes);
         hostless.keySet().removeIf(key -> !key.startsWith(Route.ANY_HOST + "/"));
         Map<String, Site> added = new TreeMap<>();
-        for (Route route : all) {
+        for (Route route : allRoutes) {
             List<String> excluded =
                     route.excludedPaths().stream().map(Route::pathKey).toList();
             hostless.forEach((key, site) -> {

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 ///
 /// Without a health check such a task counts as ready, so only its clients would notice a wrong port in the label.
 final class TaskPortChecker {
-    private static final int RESPONSE_MILLIS = 200;
+    private static final int CONNECT_TIMEOUT_MILLIS = 200;
     private static final int PORTS_SHOWN_MAX = 5;
 
     /// The daemon's relay for IPv6 clients listens in each task too, on one of the highest ports.
@@ -43,7 +43,7 @@ final class TaskPortChecker {
     private Set<TaskPort> listening = Set.of();
 
     /// By task with published ports: when it must listen; empty once it has.
-    private Map<String, Optional<Deadline>> published = Map.of();
+    private Map<String, Optional<Deadline>> listenDeadlines = Map.of();
 
     private record TaskPort(String task, int port) {}
 
@@ -93,7 +93,7 @@ final class TaskPortChecker {
                                         .aboutService(service.name(), "port")));
             }
         }
-        published = next;
+        listenDeadlines = next;
         return List.copyOf(found.values());
     }
 
@@ -107,7 +107,7 @@ final class TaskPortChecker {
             if (task.lacksPorts() || dataplane.findSandbox(id(task)).isEmpty()) {
                 continue;
             }
-            Optional<Deadline> due = published.getOrDefault(task.name(), Optional.of(Deadline.after(START_GRACE)));
+            Optional<Deadline> due = listenDeadlines.getOrDefault(task.name(), Optional.of(Deadline.after(START_GRACE)));
             if (cause.isEmpty() && due.filter(Deadline::isOver).isPresent()) {
                 cause = describeIfAllClosed(task, service.ports());
                 due = cause.isEmpty() ? Optional.empty() : due;
@@ -148,16 +148,16 @@ final class TaskPortChecker {
                 return Optional.empty();
             }
             String name = task.name().substring(0, task.name().lastIndexOf('.'));
-            String shown = ports.stream()
+            String portList = ports.stream()
                     .filter(number -> number <= LAST_PORT_SHOWN)
                     .sorted()
                     .limit(PORTS_SHOWN_MAX)
                     .map(String::valueOf)
                     .collect(Collectors.joining(","));
             return Optional.of(
-                    shown.isEmpty()
+                    portList.isEmpty()
                             ? "task %s does not listen on port %d yet, or only on 127.0.0.1".formatted(name, port)
-                            : "task %s listens on %s, not on the %s port %d".formatted(name, shown, role, port));
+                            : "task %s listens on %s, not on the %s port %d".formatted(name, portList, role, port));
         } catch (IOException _) {
             // The task has just ended.
             return Optional.empty();
@@ -167,7 +167,7 @@ final class TaskPortChecker {
     /// A task may get a port's connections without a socket on it, by its own rules of nf_tables.
     private static boolean refusesConnection(String address, int port) throws IOException {
         try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address, port), RESPONSE_MILLIS);
+            socket.connect(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MILLIS);
             return false;
         } catch (ConnectException _) {
             return true;

@@ -30,37 +30,37 @@ import java.util.function.BiFunction;
 /// HAProxy's statistics know backends and not routes, begin anew at a reload, and lack the previous processes.
 public final class TrafficCounter {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(3);
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int READ_BUFFER_BYTES = 64 << 10;
     /// HAProxy cuts a line at 2048 bytes, and its end is then the client's text.
     private static final int LINE_BYTES_MAX = 2040;
     /// A client that leaves sooner has changed its mind. A limit of one second includes the handshake.
     private static final int TIMEOUT_MILLIS_MIN = 800;
 
-    private static final int SLOW_MILLIS = 5000;
+    private static final int SLOW_REQUEST_MILLIS = 5000;
 
     /// @param path one of [Route#keys], without its host
     private record RoutePrefix(String path, RouteTraffic.Key route) {}
 
-    private final SequencedMap<RouteTraffic.Key, RequestCounts> ofRoutes = new LinkedHashMap<>();
-    private final SequencedMap<Id<Task>, RequestCounts> ofTasks = new LinkedHashMap<>();
+    private final SequencedMap<RouteTraffic.Key, RequestCounts> countsByRoute = new LinkedHashMap<>();
+    private final SequencedMap<Id<Task>, RequestCounts> countsByTask = new LinkedHashMap<>();
     /// By host, the longest first.
     private final Map<String, List<RoutePrefix>> prefixes = new HashMap<>();
     /// By address. An entry stays for its task's last lines, until another task gets the address.
-    private final Map<String, Id<Task>> tasks = new HashMap<>();
+    private final Map<String, Id<Task>> tasksByAddress = new HashMap<>();
 
     private volatile Runnable listener = () -> {};
     private Deadline nextReport = Deadline.after(Duration.ZERO);
     private long position;
 
-    /// @param called when there is something to [#takeReport]; must not block
-    public void onReportReady(Runnable called) {
-        listener = called;
+    /// @param callback when there is something to [#takeReport]; must not block
+    public void onReportReady(Runnable callback) {
+        listener = callback;
     }
 
     void updateRoutes(List<NetworkOrders.BalancedService> services) {
         prefixes.clear();
         for (NetworkOrders.BalancedService service : services) {
-            service.backends().forEach(task -> tasks.put(task.ip(), new Id<>(task.task())));
+            service.backends().forEach(task -> tasksByAddress.put(task.ip(), new Id<>(task.task())));
             for (Route route : service.routes()) {
                 var name = new RouteTraffic.Key(service.id(), route.name());
                 List<RoutePrefix> ofHost = prefixes.computeIfAbsent(route.host(), _ -> new ArrayList<>());
@@ -85,10 +85,10 @@ public final class TrafficCounter {
         position = size < position ? 0 : position;
         if (position < size) {
             try (var channel = FileChannel.open(log)) {
-                var piece = ByteBuffer.allocate(PIECE_BYTES);
-                for (int used = 1; used > 0 && position < size; position += used) {
-                    int length = Math.max(0, channel.read(piece.clear(), position));
-                    used = countLines(new String(piece.array(), 0, length, StandardCharsets.ISO_8859_1));
+                var buffer = ByteBuffer.allocate(READ_BUFFER_BYTES);
+                for (int consumed = 1; consumed > 0 && position < size; position += consumed) {
+                    int length = Math.max(0, channel.read(buffer.clear(), position));
+                    consumed = countLines(new String(buffer.array(), 0, length, StandardCharsets.ISO_8859_1));
                 }
             }
         }
@@ -118,7 +118,7 @@ public final class TrafficCounter {
             return;
         }
         String server = line.text(8, 0);
-        Id<Task> task = tasks.get(server.startsWith("unix:") ? server.substring("unix:".length()) : server);
+        Id<Task> task = tasksByAddress.get(server.startsWith("unix:") ? server.substring("unix:".length()) : server);
         RequestCounts counts = classifyRequest(line, task != null);
         if (counts.requests() == 0) {
             return;
@@ -128,30 +128,30 @@ public final class TrafficCounter {
         findRoute(host, path)
                 .or(() -> findRoute("*" + host.substring(Math.max(0, host.indexOf('.'))), path))
                 .or(() -> findRoute(Route.ANY_HOST, path))
-                .ifPresent(route -> ofRoutes.merge(route, counts, RequestCounts::plus));
+                .ifPresent(route -> countsByRoute.merge(route, counts, RequestCounts::plus));
         if (task != null) {
-            ofTasks.merge(task, counts, RequestCounts::plus);
+            countsByTask.merge(task, counts, RequestCounts::plus);
         }
     }
 
     /// The state's letters say who ended the request, and in which phase (configuration manual 2.6, section 8.5).
     private static RequestCounts classifyRequest(LogFields line, boolean hasTask) {
         long status = line.number(2);
-        char ender = line.letter(9, 0);
-        boolean isAnswered = line.number(10) >= 0;
-        long millis = line.number(isAnswered ? 10 : 4);
-        if (!isAnswered && (ender == 'C' || ender == 'c')) {
+        char terminationCause = line.letter(9, 0);
+        boolean hasResponse = line.number(10) >= 0;
+        long millis = line.number(hasResponse ? 10 : 4);
+        if (!hasResponse && (terminationCause == 'C' || terminationCause == 'c')) {
             // The status of such a line was never sent. In the phases R and D, the client was still sending.
             char phase = line.letter(9, 1);
-            boolean hasWaited = ender == 'C' && phase != 'R' && phase != 'D' && millis >= TIMEOUT_MILLIS_MIN;
+            boolean hasWaited = terminationCause == 'C' && phase != 'R' && phase != 'D' && millis >= TIMEOUT_MILLIS_MIN;
             return hasWaited ? new RequestCounts(1, 0, 1, 0, millis) : RequestCounts.NONE;
         }
         // Any client gets 501 or 505 with an odd method or version.
-        if ((status >= 500 && status != 501 && status != 505) || (!isAnswered && ender == 'S')) {
+        if ((status >= 500 && status != 501 && status != 505) || (!hasResponse && terminationCause == 'S')) {
             return new RequestCounts(1, 1, 0, 0, millis);
         }
         // The proxy's redirects and the guards' refusals would hide a failure among their number.
-        return hasTask ? new RequestCounts(1, 0, 0, millis >= SLOW_MILLIS ? 1 : 0, millis) : RequestCounts.NONE;
+        return hasTask ? new RequestCounts(1, 0, 0, millis >= SLOW_REQUEST_MILLIS ? 1 : 0, millis) : RequestCounts.NONE;
     }
 
     private Optional<RouteTraffic.Key> findRoute(String host, String path) {
@@ -164,7 +164,7 @@ public final class TrafficCounter {
     }
 
     private synchronized boolean hasUnreportedCounts() {
-        return !ofRoutes.isEmpty() || !ofTasks.isEmpty();
+        return !countsByRoute.isEmpty() || !countsByTask.isEmpty();
     }
 
     /// What has been counted since the last call. For any thread.
@@ -174,8 +174,8 @@ public final class TrafficCounter {
         }
         return Optional.of(new TrafficReport(
                 takeFirst(
-                        ofRoutes, (route, counts) -> new TrafficReport.OfRoute(route.service(), route.name(), counts)),
-                takeFirst(ofTasks, TrafficReport.OfTask::new)));
+                        countsByRoute, (route, counts) -> new TrafficReport.OfRoute(route.service(), route.name(), counts)),
+                takeFirst(countsByTask, TrafficReport.OfTask::new)));
     }
 
     private static <K, E> List<E> takeFirst(

@@ -42,7 +42,7 @@ final class AddressHandover {
     /// Returns when the address may go.
     void begin() throws InterruptedException {
         try (Netlink netfilter = Netlink.netfilter(NetworkNamespace.ofProcess())) {
-            Set<InetSocketAddress> lasting = awaitDisconnect(netfilter, connectedClients(netfilter, _ -> true)::contains);
+            Set<InetSocketAddress> longLivedClients = awaitDisconnect(netfilter, connectedClients(netfilter, _ -> true)::contains);
             // The element ends by itself, should the daemon die.
             Programs.run("nft", """
                     table %1$s %2$s {
@@ -53,7 +53,7 @@ final class AddressHandover {
                         }
                     }
                     """.formatted(family, table, Cidr.formatAddress(address)));
-            var _ = awaitDisconnect(netfilter, client -> !lasting.contains(client));
+            var _ = awaitDisconnect(netfilter, client -> !longLivedClients.contains(client));
         } catch (IOException failed) {
             LOG.log(WARNING, () -> "an address moves without waiting for its requests reason=" + failed.getMessage());
         }
@@ -80,7 +80,7 @@ final class AddressHandover {
             throws IOException {
         return Conntrack.list(
                         netfilter,
-                        each -> each.isOpen() && each.destination().getAddress().equals(address))
+                        connection -> connection.isOpen() && connection.destination().getAddress().equals(address))
                 .stream()
                 .map(Conntrack.Connection::client)
                 .filter(isAwaited)

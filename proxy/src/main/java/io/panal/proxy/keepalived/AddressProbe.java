@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// @param user who answers at the address; empty if nobody does
 /// @param routerIds the VRRP groups of the host's own keepalived, which would read Panal's packets too
 public record AddressProbe(String user, List<Integer> routerIds) {
-    private static final Path SETTINGS = Path.of("/etc/keepalived");
+    private static final Path HOST_CONFIG_DIRECTORY = Path.of("/etc/keepalived");
     private static final Pattern ROUTER_ID = Pattern.compile("virtual_router_id\\s+([0-9]{1,3})");
     private static final int DISCARD_PORT = 9;
 
@@ -66,12 +66,12 @@ public record AddressProbe(String user, List<Integer> routerIds) {
                                 .toList()));
     }
 
-    public static Optional<Response> findRejection(Optional<AddressProbe> found, MovingAddress requested) {
-        if (found.isEmpty()) {
+    public static Optional<Response> findRejection(Optional<AddressProbe> result, MovingAddress requested) {
+        if (result.isEmpty()) {
             return Optional.of(new Response.Unavailable(
                     "no candidate could check whether the address is free: run `panal doctor`, and try again"));
         }
-        return found.filter(probe -> !probe.user.isEmpty())
+        return result.filter(probe -> !probe.user.isEmpty())
                 .map(probe -> AddressControl.inUse(requested.address(), probe.user));
     }
 
@@ -91,7 +91,7 @@ public record AddressProbe(String user, List<Integer> routerIds) {
 
     private static List<Integer> readHostRouterIds() throws IOException {
         List<Integer> found = new ArrayList<>();
-        try (Stream<Path> files = Files.isDirectory(SETTINGS) ? Files.walk(SETTINGS) : Stream.empty()) {
+        try (Stream<Path> files = Files.isDirectory(HOST_CONFIG_DIRECTORY) ? Files.walk(HOST_CONFIG_DIRECTORY) : Stream.empty()) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 ROUTER_ID
                         .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))

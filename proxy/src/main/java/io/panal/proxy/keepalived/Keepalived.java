@@ -53,21 +53,21 @@ final class Keepalived {
     private List<BlockedPort> blockedPorts = List.of();
     private Optional<String> conflictingMac = Optional.empty();
     private StoredOrder desired;
-    private boolean isWritten;
+    private boolean isConfigWritten;
     private Optional<ProcessHandle> watcher;
     private Deadline retry = Deadline.after(Duration.ZERO);
-    private Deadline started = Deadline.after(START_TIMEOUT);
-    private Deadline frozen = Deadline.after(FREEZE_TIMEOUT);
+    private Deadline startDeadline = Deadline.after(START_TIMEOUT);
+    private Deadline freezeDeadline = Deadline.after(FREEZE_TIMEOUT);
     private Optional<Instant> heldSince = Optional.empty();
     private String error = "";
-    private int answeredPings;
+    private int consecutivePingReplies;
     private int lostPings;
 
     /// Adopts the processes of an earlier daemon.
-    Keepalived(KeepalivedFiles files, StoredOrder first) {
+    Keepalived(KeepalivedFiles files, StoredOrder initialState) {
         this.files = files;
-        desired = first;
-        address = InetAddress.ofLiteral(first.order().address());
+        desired = initialState;
+        address = InetAddress.ofLiteral(initialState.order().address());
         conflicts = new ConflictWatch(address);
         watcher = ProcessHandle.allProcesses().filter(this::isWatcher).findFirst();
         HostAddresses.setMoving(address, true);
@@ -89,18 +89,18 @@ final class Keepalived {
                 .limit(PEERS_MAX)
                 .toList();
         var next = new StoredOrder(desired.boot(), order, peers, hasRoutes);
-        isWritten &= next.equals(desired);
+        isConfigWritten &= next.equals(desired);
         desired = next;
     }
 
     /// Starts what does not run, and renews the lease.
     ///
     /// @param witnesses other hosts whose answers show that this one is not cut off
-    AddressReport.State reconcile(List<Routes.LinkAddress> present, boolean hasLeader, List<String> witnesses)
+    AddressReport.State reconcile(List<Routes.LinkAddress> hostAddresses, boolean hasLeader, List<String> witnesses)
             throws InterruptedException {
         String name = desired.order().address();
         try {
-            recordHolding(present.stream().anyMatch(held -> held.address().equals(address)));
+            recordHolding(hostAddresses.stream().anyMatch(held -> held.address().equals(address)));
             checkReachability();
             if (retry.isOver()) {
                 ensureRunning((hasLeader ? 1 : 0) + (probePeers(witnesses) ? 2 : 0));
@@ -115,7 +115,7 @@ final class Keepalived {
             }
             error = String.valueOf(failed.getMessage());
             retry = Deadline.after(RETRY_DELAY);
-            isWritten = false;
+            isConfigWritten = false;
             return new AddressReport.State(name, heldSince, false, error);
         }
     }
@@ -176,13 +176,13 @@ final class Keepalived {
 
     /// @param bonus is added to a holder's priority
     private void ensureRunning(int bonus) throws IOException, InterruptedException {
-        if (!isWritten) {
+        if (!isConfigWritten) {
             Programs.require("keepalived");
             if (desired.order().hook().isPresent()) {
                 Programs.require("curl");
             }
             files.store(desired, findSourceInterface());
-            isWritten = true;
+            isConfigWritten = true;
         }
         renewLease(bonus);
         files.limitLog();
@@ -200,7 +200,7 @@ final class Keepalived {
                             ProcessBuilder.Redirect.appendTo(files.path("log").toFile()))
                     .start()
                     .toHandle());
-            frozen = Deadline.after(FREEZE_TIMEOUT);
+            freezeDeadline = Deadline.after(FREEZE_TIMEOUT);
             retry = Deadline.after(STOP_TIMEOUT);
         }
     }
@@ -213,12 +213,12 @@ final class Keepalived {
         if (heldSince.isPresent()
                 && !peers.isEmpty()
                 && respondsToPing(peers.get(Math.floorMod(lostPings, peers.size())))) {
-            answeredPings = Math.min(answeredPings + 1, PINGS_FOR_CONTACT);
+            consecutivePingReplies = Math.min(consecutivePingReplies + 1, PINGS_FOR_CONTACT);
         } else {
-            answeredPings = 0;
+            consecutivePingReplies = 0;
             lostPings++;
         }
-        return answeredPings == PINGS_FOR_CONTACT;
+        return consecutivePingReplies == PINGS_FOR_CONTACT;
     }
 
     private static boolean respondsToPing(String peer) {
@@ -242,12 +242,12 @@ final class Keepalived {
         String hook = files.read("hook-error");
         boolean isWorking = state.equals(heldSince.isPresent() ? "MASTER" : "BACKUP");
         if (isWorking || !error.isEmpty()) {
-            started = Deadline.after(START_TIMEOUT);
+            startDeadline = Deadline.after(START_TIMEOUT);
         }
         String reason = error;
         if (hook.contains(" ")) {
             reason = describeHookError(hook.split(" ", 2));
-        } else if (started.isOver()) {
+        } else if (startDeadline.isOver()) {
             reason = state.equals("FAULT")
                     ? "its interface is down"
                     : "keepalived does not work: see " + files.path("log");
@@ -278,9 +278,9 @@ final class Keepalived {
         Optional<ProcessStatus> status =
                 watcher.filter(this::isWatcher).flatMap(process -> ProcessStatus.of((int) process.pid()));
         if (status.filter(ProcessStatus::isHeld).isEmpty()) {
-            frozen = Deadline.after(FREEZE_TIMEOUT);
+            freezeDeadline = Deadline.after(FREEZE_TIMEOUT);
         }
-        return status.isPresent() && !frozen.isOver();
+        return status.isPresent() && !freezeDeadline.isOver();
     }
 
     private boolean isWatcher(ProcessHandle process) {

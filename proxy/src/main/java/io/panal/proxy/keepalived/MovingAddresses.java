@@ -41,7 +41,7 @@ public final class MovingAddresses implements AutoCloseable {
 
     private final Path directory;
     private final Map<String, Keepalived> running = new ConcurrentSkipListMap<>();
-    private final Semaphore asked = new Semaphore(0);
+    private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread = LastingThreads.platform("addresses").unstarted(this::run);
 
     /// Empty until a leader has spoken to this daemon.
@@ -50,21 +50,21 @@ public final class MovingAddresses implements AutoCloseable {
     private volatile boolean isHostStopping;
     private volatile AddressReport report;
     private volatile BooleanSupplier hasLeader = () -> false;
-    private volatile Supplier<Surroundings> around = () -> Surroundings.NONE;
-    private volatile Runnable changed = () -> {};
+    private volatile Supplier<Surroundings> surroundings = () -> Surroundings.NONE;
+    private volatile Runnable reportListener = () -> {};
 
     /// What the last report was made from; only for the thread.
-    private List<Routes.LinkAddress> seen = List.of();
+    private List<Routes.LinkAddress> lastHostAddresses = List.of();
 
     private record Orders(List<AddressOrder> addresses, boolean hasRoutes) {}
 
     /// Goes on with what an earlier daemon has left.
     ///
-    /// @param run the daemon's exec-root
-    public MovingAddresses(Path run) throws IOException {
-        directory = run.resolve("addresses").toAbsolutePath();
-        try (Stream<Path> left = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
-            for (KeepalivedFiles files : left.map(KeepalivedFiles::new).toList()) {
+    /// @param execRoot the daemon's exec-root
+    public MovingAddresses(Path execRoot) throws IOException {
+        directory = execRoot.resolve("addresses").toAbsolutePath();
+        try (Stream<Path> directories = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
+            for (KeepalivedFiles files : directories.map(KeepalivedFiles::new).toList()) {
                 Optional<KeepalivedFiles.StoredOrder> stored = files.load();
                 if (stored.isPresent()) {
                     running.put(stored.get().order().address(), new Keepalived(files, stored.get()));
@@ -80,10 +80,10 @@ public final class MovingAddresses implements AutoCloseable {
     }
 
     /// @param reportChanged called when [#report] has changed
-    public void start(BooleanSupplier withLeader, Supplier<Surroundings> surroundings, Runnable reportChanged) {
-        around = surroundings;
-        hasLeader = withLeader;
-        changed = reportChanged;
+    public void start(BooleanSupplier leaderContact, Supplier<Surroundings> currentSurroundings, Runnable reportChanged) {
+        surroundings = currentSurroundings;
+        hasLeader = leaderContact;
+        reportListener = reportChanged;
         thread.start();
     }
 
@@ -92,7 +92,7 @@ public final class MovingAddresses implements AutoCloseable {
         var next = Optional.of(new Orders(addresses, hasRoutes));
         if (!next.equals(orders)) {
             orders = next;
-            asked.release();
+            wakeUps.release();
         }
     }
 
@@ -117,14 +117,14 @@ public final class MovingAddresses implements AutoCloseable {
     private void run() {
         try {
             while (true) {
-                asked.drainPermits();
+                wakeUps.drainPermits();
                 try (Netlink route = Netlink.routeHere()) {
                     applyOrders();
                     reconcileAndReport(route);
                 } catch (IOException failed) {
                     LOG.log(WARNING, () -> "could not look after the moving addresses reason=" + failed.getMessage());
                 }
-                boolean _ = asked.tryAcquire(
+                boolean _ = wakeUps.tryAcquire(
                         (running.isEmpty() ? IDLE_INTERVAL : POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException _) {
@@ -133,11 +133,11 @@ public final class MovingAddresses implements AutoCloseable {
     }
 
     private void applyOrders() throws IOException {
-        Optional<Orders> given = orders;
-        if (given.isEmpty()) {
+        Optional<Orders> currentOrders = orders;
+        if (currentOrders.isEmpty()) {
             return;
         }
-        List<AddressOrder> desired = isHostStopping ? List.of() : given.get().addresses();
+        List<AddressOrder> desired = isHostStopping ? List.of() : currentOrders.get().addresses();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var entry : running.entrySet()) {
                 if (desired.stream().noneMatch(entry.getValue()::canReloadTo)) {
@@ -149,11 +149,11 @@ public final class MovingAddresses implements AutoCloseable {
             }
         }
         for (AddressOrder order : desired) {
-            var first = new KeepalivedFiles.StoredOrder(KeepalivedFiles.readBootIdentity(), order, List.of(), false);
+            var initialState = new KeepalivedFiles.StoredOrder(KeepalivedFiles.readBootIdentity(), order, List.of(), false);
             running.computeIfAbsent(
                             order.address(),
-                            name -> new Keepalived(new KeepalivedFiles(directory.resolve(name)), first))
-                    .updateOrder(order, given.get().hasRoutes());
+                            name -> new Keepalived(new KeepalivedFiles(directory.resolve(name)), initialState))
+                    .updateOrder(order, currentOrders.get().hasRoutes());
         }
     }
 
@@ -166,15 +166,15 @@ public final class MovingAddresses implements AutoCloseable {
             states.add(keepalived.reconcile(
                     present,
                     hasLeader.getAsBoolean(),
-                    around.get().peers().stream()
+                    surroundings.get().peers().stream()
                             .map(Surroundings.Peer::address)
                             .toList()));
         }
-        var next = new AddressReport(present.equals(seen) ? report.interfaces() : listInterfaceAddresses(route), states);
-        seen = present;
+        var next = new AddressReport(present.equals(lastHostAddresses) ? report.interfaces() : listInterfaceAddresses(route), states);
+        lastHostAddresses = present;
         if (!next.equals(report)) {
             report = next;
-            changed.run();
+            reportListener.run();
         }
     }
 

@@ -22,8 +22,8 @@ final class Programs {
     }
 
     /// Without systemd's variables, by which keepalived would speak for the daemon.
-    static ProcessBuilder builder(List<String> words) {
-        var builder = new ProcessBuilder(words)
+    static ProcessBuilder builder(List<String> command) {
+        var builder = new ProcessBuilder(command)
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> !name.matches("(?i)(https?|no)_proxy"));
@@ -32,13 +32,13 @@ final class Programs {
     }
 
     /// @throws IOException with its output, if it fails
-    static void run(String... words) throws IOException, InterruptedException {
-        Process process = builder(Stream.concat(Stream.of("timeout", "-s", "KILL", "10"), Stream.of(words))
+    static void run(String... command) throws IOException, InterruptedException {
+        Process process = builder(Stream.concat(Stream.of("timeout", "-s", "KILL", "10"), Stream.of(command))
                         .toList())
                 .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new IOException("%s fails: %s".formatted(words[0], output.strip()));
+            throw new IOException("%s fails: %s".formatted(command[0], output.strip()));
         }
     }
 }

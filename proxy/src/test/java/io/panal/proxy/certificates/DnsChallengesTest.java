@@ -164,13 +164,13 @@ class DnsChallengesTest implements CertificateIssuer.Log {
         put(Secret.create(
                 new Id<>(label), new Secret.SecretSpec(label, Map.of(), data, Optional.empty(), Optional.empty())));
         settings.put(label, label);
-        var authority = new Cluster.RootCa(
+        var ca = new Cluster.RootCa(
                 "", "", new Cluster.JoinTokens("", ""), new Node.TlsInfo("", "", ""), Optional.empty(), "");
         put(new Cluster(
                 new Id<>("swarm"),
                 Meta.UNSTAMPED,
                 Cluster.ClusterSpec.DEFAULT.withLabels(settings),
-                authority,
+                ca,
                 new Cluster.Addressing(List.of(), 24, 4789),
                 Optional.empty()));
     }
@@ -248,10 +248,10 @@ class DnsChallengesTest implements CertificateIssuer.Log {
                         .toList();
             }
             case "POST /zones/z/dns_records" -> {
-                JsonNode asked = Codec.JSON.parse(exchange.getRequestBody().readAllBytes());
+                JsonNode request = Codec.JSON.parse(exchange.getRequestBody().readAllBytes());
                 records.add(new Certificate.TxtRecord(
-                        asked.path("name").asString() + ".",
-                        asked.path("content").asString().replace("\"", ""),
+                        request.path("name").asString() + ".",
+                        request.path("content").asString().replace("\"", ""),
                         ""));
                 server.add(zone, records.getLast());
             }

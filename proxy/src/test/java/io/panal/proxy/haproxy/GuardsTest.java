@@ -127,7 +127,7 @@ class GuardsTest extends HaproxyHarness {
             assertThat(readHeaders(send(upgrading, "HEAD /"))).contains(" 200 ");
             settings = Map.of(Label.HTTPS_CLIENT_LIMIT.key(), "99");
             serve("a.test:8080");
-            await(() -> run("cat %s/log/access".formatted(place)).contains("stopped"));
+            await(() -> run("cat %s/log/access".formatted(testDirectory)).contains("stopped"));
             serve("a.test:8080|compress=true|" + guard);
             assertThat(readHeaders(send(plain, "HEAD /"))).contains(" " + refusal + " ");
             assertThat(readHeaders(send(upgrading, UPGRADE))).contains(" " + refusal + " ");
@@ -174,7 +174,7 @@ class GuardsTest extends HaproxyHarness {
         assertThat(status("-u B:año:1 https://a.test/")).isEqualTo("200");
         haproxy.detach();
         await(() ->
-                run("ss -xlH src %s/run/empty/passwords.sock".formatted(place)).isEmpty());
+                run("ss -xlH src %s/run/empty/passwords.sock".formatted(testDirectory)).isEmpty());
         assertThat(status("-u B:año:1 https://a.test/")).as("remembered").isEqualTo("200");
         assertThat(status("-u m:año:1 https://a.test/")).isEqualTo("503");
         startDaemon();
@@ -319,7 +319,7 @@ class GuardsTest extends HaproxyHarness {
 
         settings = Map.of(Label.HTTPS_TRUSTED_PROXIES.key(), "127.0.0.1", Label.HTTPS_PROXY_PROTOCOL.key(), "true");
         serve("a.test:8080|allow=192.0.2.0/24");
-        await(() -> run("cat %s/log/access".formatted(place)).contains("stopped"));
+        await(() -> run("cat %s/log/access".formatted(testDirectory)).contains("stopped"));
         for (var client : Map.of("192.0.2.7", " 200 ", "203.0.113.9", " 403 ").entrySet()) {
             try (var balancer = new Socket("127.0.0.1", 80)) {
                 send(balancer, "PROXY TCP4 %s 192.0.2.1 999 443\r\n".formatted(client.getKey()));
@@ -340,7 +340,7 @@ class GuardsTest extends HaproxyHarness {
                 try {
                     waiting.add(SocketChannel.open(StandardProtocolFamily.UNIX));
                     waiting.getLast().configureBlocking(false);
-                    return !waiting.getLast().connect(UnixDomainSocketAddress.of(place.resolve("run/haproxy.sock")));
+                    return !waiting.getLast().connect(UnixDomainSocketAddress.of(testDirectory.resolve("run/haproxy.sock")));
                 } catch (IOException full) {
                     return true;
                 }
@@ -402,7 +402,7 @@ class GuardsTest extends HaproxyHarness {
 
         assertThat(run("curl -s 127.0.0.1:8080/drops")).asInt().isEqualTo(before + 1);
         assertThat(curl(protocol + " https://a.test/")).doesNotContain("x-panal");
-        await(() -> run("cat %s/log/access".formatted(place)).matches("(?s).*/drop\" (unix:)?127.0.0.1 .*"));
+        await(() -> run("cat %s/log/access".formatted(testDirectory)).matches("(?s).*/drop\" (unix:)?127.0.0.1 .*"));
     }
 
     @ParameterizedTest
@@ -506,7 +506,7 @@ class GuardsTest extends HaproxyHarness {
         String question = "-H host:panal-leader http://127.0.0.1/";
         String probe = "http://127.0.0.1/.well-known/panal/ready";
         serve("a.test:8080");
-        var socket = new HaproxySocket(new HaproxyFiles(place.resolve("run")));
+        var socket = new HaproxySocket(new HaproxyFiles(testDirectory.resolve("run")));
         socket.updateContactState(true, Instant.now().minusSeconds(1));
         assertThat(List.of(status(question), status(probe), status("https://a.test/")))
                 .containsExactly("404", "503", "200");
@@ -517,7 +517,7 @@ class GuardsTest extends HaproxyHarness {
     @Test
     void anAbortedUploadIsNotCountedAsATimeoutIfHaproxyDistinguishesThem() throws Exception {
         String program = version.equals("3.0") ? "" : run(HaproxyProgram.OF_HOST.find() + " -v");
-        Path log = place.resolve("log/access");
+        Path log = testDirectory.resolve("log/access");
         serve("a.test:8080");
         curl("--http1.1 -m 2 -H content-length:99 -d a https://a.test/hold");
         await(() -> Files.readString(log).contains("/hold"));
@@ -530,7 +530,7 @@ class GuardsTest extends HaproxyHarness {
 
     @Test
     void aDeletedAccessLogIsRecreated() throws Exception {
-        Path log = place.resolve("log/access");
+        Path log = testDirectory.resolve("log/access");
         serve("a.test:8080");
         Files.delete(log);
 
@@ -542,7 +542,7 @@ class GuardsTest extends HaproxyHarness {
 
     @Test
     void eachRoutesRequestsAreCountedAsItsClientsSeeThemAlsoAcrossAReload() throws Exception {
-        Path log = place.resolve("log/access");
+        Path log = testDirectory.resolve("log/access");
         for (String protocol : List.of("--http1.1", "--http2")) {
             settings = Map.of(Label.HTTPS_CLIENT_LIMIT.key(), "10" + protocol.length());
             serve("a.test:8080, a.test/api:8080, a.test/closed:1", "www.a.test:8080|allow=192.0.2.1/32");

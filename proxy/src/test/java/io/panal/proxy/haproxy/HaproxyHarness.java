@@ -34,7 +34,7 @@ import org.junit.jupiter.params.Parameter;
 abstract class HaproxyHarness {
     private static final int CLONE_NEWNET = 0x40000000;
 
-    static String newer;
+    static String haproxy3Directory;
     static String pem;
     static List<String> users;
 
@@ -42,7 +42,7 @@ abstract class HaproxyHarness {
     String version;
 
     @TempDir
-    Path place;
+    Path testDirectory;
 
     Haproxy haproxy;
     RequestCounter counter;
@@ -69,7 +69,7 @@ abstract class HaproxyHarness {
 
     /// Installs HAProxy 3.0, and moves this thread into a new network namespace.
     static void enterNamespace() throws Throwable {
-        newer = run(". ../setup/host.sh && panal_https_programs");
+        haproxy3Directory = run(". ../setup/host.sh && panal_https_programs");
         pem = run(
                         "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=a -keyout - 2>/dev/null")
                 + "\n";
@@ -88,17 +88,17 @@ abstract class HaproxyHarness {
 
     @BeforeEach
     void startDaemon() {
-        counter = new RequestCounter(new HaproxyFiles(place.resolve("run")));
+        counter = new RequestCounter(new HaproxyFiles(testDirectory.resolve("run")));
         haproxy = new Haproxy(
-                new HaproxyFiles(place.resolve("run")),
-                new AccessLog(place.resolve("log/access")),
-                version.equals("3.0") ? new HaproxyProgram(newer) : HaproxyProgram.OF_HOST,
+                new HaproxyFiles(testDirectory.resolve("run")),
+                new AccessLog(testDirectory.resolve("log/access")),
+                version.equals("3.0") ? new HaproxyProgram(haproxy3Directory) : HaproxyProgram.OF_HOST,
                 counter);
     }
 
     @AfterEach
     void stopHaproxy() throws Exception {
-        String messages = run("cat %s/run/haproxy.log".formatted(place));
+        String messages = run("cat %s/run/haproxy.log".formatted(testDirectory));
         haproxy.remove();
         assertThat(messages).doesNotContain("Lua", "FD limit");
     }

@@ -92,9 +92,9 @@ class TraefikRulesTest extends HaproxyHarness {
     }
 
     /// Returns one line for each URL: the application's response, or else the status.
-    private static List<String> request(String address, String words) throws IOException {
+    private static List<String> request(String address, String curlArguments) throws IOException {
         return run("curl -skf --cacert /dev/null -m 30 --path-as-is -w '=%%{http_code}\\n' --connect-to ::%s %s"
-                        .formatted(address, words))
+                        .formatted(address, curlArguments))
                 .lines()
                 .map(line -> line.replaceFirst("=200$|^=", ""))
                 .toList();
@@ -126,7 +126,7 @@ class TraefikRulesTest extends HaproxyHarness {
         };
         deploy(services);
         Path file = Files.write(
-                place.resolve("rules.toml"),
+                testDirectory.resolve("rules.toml"),
                 List.of(services).stream().map(Service::toToml).toList());
         Process traefik = new ProcessBuilder(
                         TRAEFIK + "/bin/traefik",
@@ -207,7 +207,7 @@ class TraefikRulesTest extends HaproxyHarness {
         assertThat(request("https://a.test/")).containsExactly("9000 /");
         assertThat(request("-d x -H content-type:application/grpc https://a.test/"))
                 .containsExactly("9000 /");
-        assertThat(run("cat %s/run/haproxy.cfg".formatted(place)))
+        assertThat(run("cat %s/run/haproxy.cfg".formatted(testDirectory)))
                 .as("no reload")
                 .doesNotContain("_tls");
     }

@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 /// @param id restic's id, 64 hexadecimal digits
 /// @param tags `name=value`
 public record Backup(String id, Instant time, String host, List<String> tags) {
-    static final String METHOD = "method=";
-    static final String BYTES = "bytes=";
-    static final String AUTHOR = "swarm=";
-    static final String MOMENT = "run=";
-    static final String COMPANION = "with=";
+    static final String METHOD_TAG = "method=";
+    static final String BYTES_TAG = "bytes=";
+    static final String AUTHOR_TAG = "swarm=";
+    static final String RUN_TAG = "run=";
+    static final String COMPANION_TAG = "with=";
 
     public Backup {
         Objects.requireNonNull(id, "a snapshot needs an id");
@@ -32,26 +32,26 @@ public record Backup(String id, Instant time, String host, List<String> tags) {
 
     /// How it was made consistent: `dump`, `pause`, `snapshot` or `live`.
     public String method() {
-        return tagValue(METHOD).orElse("");
+        return tagValue(METHOD_TAG).orElse("");
     }
 
     /// The size of its files, with their holes. It is in a tag, because restic 0.14 does not store it.
     public Optional<Long> sizeBytes() {
-        return tagValue(BYTES).filter(text -> text.matches("\\d{1,18}")).map(Long::valueOf);
+        return tagValue(BYTES_TAG).filter(text -> text.matches("\\d{1,18}")).map(Long::valueOf);
     }
 
     /// See [io.panal.core.volume.Repositories#author]; empty if the snapshot names none.
     public String author() {
-        return tagValue(AUTHOR).orElse("");
+        return tagValue(AUTHOR_TAG).orElse("");
     }
 
     /// The other volumes that were saved at the same moment.
     public List<String> companions() {
-        return tagValues(COMPANION).toList();
+        return tagValues(COMPANION_TAG).toList();
     }
 
     public boolean isFromSameRun(Backup other) {
-        return tagValue(MOMENT).isPresent() && tagValue(MOMENT).equals(other.tagValue(MOMENT));
+        return tagValue(RUN_TAG).isPresent() && tagValue(RUN_TAG).equals(other.tagValue(RUN_TAG));
     }
 
     Optional<String> tagValue(String prefix) {

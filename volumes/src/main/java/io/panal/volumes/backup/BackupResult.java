@@ -27,7 +27,7 @@ public record BackupResult(String snapshot, String notice, long sizeBytes) {
         }
     }
 
-    public BackupResult withNotice(String more) {
-        return new BackupResult(snapshot, notice.isEmpty() ? more : notice + "; " + more, sizeBytes);
+    public BackupResult withNotice(String message) {
+        return new BackupResult(snapshot, notice.isEmpty() ? message : notice + "; " + message, sizeBytes);
     }
 }

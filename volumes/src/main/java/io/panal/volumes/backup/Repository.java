@@ -111,7 +111,7 @@ public final class Repository {
                 origin,
                 Repositories.deriveSettings(
                         values.entrySet().stream()
-                                .map(each -> each.getKey() + "=" + each.getValue())
+                                .map(entry -> entry.getKey() + "=" + entry.getValue())
                                 .collect(Collectors.joining("\n")),
                         path));
     }
@@ -202,8 +202,8 @@ public final class Repository {
     }
 
     /// Removes the secrets from what a program or a server has said.
-    String redactSecrets(String words) {
-        String clean = words;
+    String redactSecrets(String output) {
+        String clean = output;
         for (String key : List.of(PASSWORD, "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN")) {
             // Hiding a very short one would show it, by the gaps in known words.
             clean = value(key).length() < 6 ? clean : clean.replace(value(key), "***");

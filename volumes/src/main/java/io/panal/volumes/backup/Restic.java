@@ -39,11 +39,11 @@ public final class Restic implements Closeable {
     /// A file is collected in pieces, and then joined.
     private static final int FILE_EXPANSION = 2;
 
-    private static final int INCOMPLETE = 3;
-    private static final int NOT_INSTALLED = 127;
+    private static final int EXIT_INCOMPLETE_SNAPSHOT = 3;
+    private static final int EXIT_NOT_INSTALLED = 127;
     private static final Pattern PANALS_LOCK = Pattern.compile("\"hostname\": ?\"panal-[0-9a-f-]{36}-\\d+\"");
     private static final String RENAME_HOST = "hostname $0 && exec \"$@\"";
-    private static final Pattern SAVED = Pattern.compile("\"snapshot_id\":\"([0-9a-f]{8,64})");
+    private static final Pattern SNAPSHOT_ID_FIELD = Pattern.compile("\"snapshot_id\":\"([0-9a-f]{8,64})");
 
     private final Repository repository;
     private final Setup setup;
@@ -55,9 +55,9 @@ public final class Restic implements Closeable {
     /// @param responseTimeout how long a repository may fail to answer
     /// @param lockWait how long to wait for the lock of another restic
     public record Setup(String program, Path secrets, Duration responseTimeout, Duration lockWait) {
-        /// @param run the daemon's directory in memory
-        public static Setup standard(Path run) {
-            return new Setup("restic", run.resolve("backups"), Duration.ofSeconds(45), Duration.ofSeconds(15));
+        /// @param execRoot the daemon's directory in memory
+        public static Setup standard(Path execRoot) {
+            return new Setup("restic", execRoot.resolve("backups"), Duration.ofSeconds(45), Duration.ofSeconds(15));
         }
 
         /// Deletes the keys that a killed daemon has left.
@@ -76,8 +76,8 @@ public final class Restic implements Closeable {
         private static final long serialVersionUID = 1L;
         private final ResticFailure kind;
 
-        ResticException(ResticFailure kind, String said) {
-            super("%s %s%s".formatted(repository, kind.explanation(), quoteErrorLine(said)));
+        ResticException(ResticFailure kind, String stderr) {
+            super("%s %s%s".formatted(repository, kind.explanation(), quoteErrorLine(stderr)));
             this.kind = kind;
         }
     }
@@ -94,9 +94,9 @@ public final class Restic implements Closeable {
         }
     }
 
-    private String quoteErrorLine(String said) {
-        ResticFailure kind = ResticFailure.classify(said);
-        return said.lines()
+    private String quoteErrorLine(String stderr) {
+        ResticFailure kind = ResticFailure.classify(stderr);
+        return stderr.lines()
                 .filter(line -> ResticFailure.classify(line) == kind)
                 .findFirst()
                 .map(line -> " (restic: %s)".formatted(repository.redactSecrets(line.strip())))
@@ -174,11 +174,11 @@ public final class Restic implements Closeable {
         return Codec.JSON
                 .read(response.getBytes(StandardCharsets.UTF_8), JsonNode.class)
                 .valueStream()
-                .map(each -> new Backup(
-                        each.path("id").asString(),
-                        OffsetDateTime.parse(each.path("time").asString()).toInstant(),
-                        each.path("hostname").asString(""),
-                        each.path("tags").valueStream().map(JsonNode::asString).toList()))
+                .map(snapshot -> new Backup(
+                        snapshot.path("id").asString(),
+                        OffsetDateTime.parse(snapshot.path("time").asString()).toInstant(),
+                        snapshot.path("hostname").asString(""),
+                        snapshot.path("tags").valueStream().map(JsonNode::asString).toList()))
                 .sorted(Comparator.comparing(Backup::time))
                 .toList();
     }
@@ -200,14 +200,14 @@ public final class Restic implements Closeable {
     }
 
     private String runBackup(Path source, List<String> tags, boolean isLive) throws IOException, InterruptedException {
-        List<String> words = backupArguments(tags, "--force", String.valueOf(source.getFileName()));
+        List<String> arguments = backupArguments(tags, "--force", String.valueOf(source.getFileName()));
         return retryIfLocked(() -> {
-            try (ResticProcess restic = start(words, source.resolveSibling(""))) {
+            try (ResticProcess restic = start(arguments, source.resolveSibling(""))) {
                 awaitExit(restic);
-                if (restic.exitStatus() == INCOMPLETE && isLive && restic.hasOnlyVanishedFileErrors()) {
+                if (restic.exitStatus() == EXIT_INCOMPLETE_SNAPSHOT && isLive && restic.hasOnlyVanishedFileErrors()) {
                     return parseSnapshotId(restic.output());
                 }
-                if (restic.exitStatus() == INCOMPLETE) {
+                if (restic.exitStatus() == EXIT_INCOMPLETE_SNAPSHOT) {
                     String _ = retryIfLocked(() -> runMonitored(List.of("forget", parseSnapshotId(restic.output()))));
                     throw new IOException(
                             "restic could not read all files, so no backup was kept: check this node's disk"
@@ -232,14 +232,14 @@ public final class Restic implements Closeable {
     }
 
     private static List<String> backupArguments(List<String> tags, String... more) throws IOException {
-        List<String> words = new ArrayList<>(List.of("backup", "--json", "--tag", String.join(",", tags)));
-        words.add("--host=" + readKernelSysctl("hostname"));
-        words.addAll(List.of(more));
-        return words;
+        List<String> arguments = new ArrayList<>(List.of("backup", "--json", "--tag", String.join(",", tags)));
+        arguments.add("--host=" + readKernelSysctl("hostname"));
+        arguments.addAll(List.of(more));
+        return arguments;
     }
 
     private String parseSnapshotId(String output) throws IOException {
-        Matcher id = SAVED.matcher(output);
+        Matcher id = SNAPSHOT_ID_FIELD.matcher(output);
         if (!id.find()) {
             throw new IOException("restic named no snapshot: look into %s with restic snapshots".formatted(repository));
         }
@@ -253,24 +253,24 @@ public final class Restic implements Closeable {
         if (rules.isEmpty()) {
             return;
         }
-        List<String> words = new ArrayList<>(List.of("forget", "--prune", "--tag", tag, "--group-by", ""));
-        rules.forEach((unit, count) -> words.add("--keep-%s=%d".formatted(unit, count)));
-        String _ = retryIfLocked(() -> runMonitored(words));
+        List<String> arguments = new ArrayList<>(List.of("forget", "--prune", "--tag", tag, "--group-by", ""));
+        rules.forEach((unit, count) -> arguments.add("--keep-%s=%d".formatted(unit, count)));
+        String _ = retryIfLocked(() -> runMonitored(arguments));
     }
 
     /// Writes a snapshot's file or directory into a directory, and reads it again to compare it.
     ///
     /// @param progress receives the number of bytes that are written
     void restore(Backup backup, Path target, LongConsumer progress) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(
+        List<String> arguments = new ArrayList<>(
                 List.of("restore", backup.id(), "--no-lock", "--verify", "--target", target.toString()));
         boolean keepsHoles = runMonitored(List.of("help", "restore")).contains("--sparse");
         if (keepsHoles) {
-            words.add("--sparse");
+            arguments.add("--sparse");
         } else {
             requireFreeSpace(backup, target);
         }
-        try (ResticProcess restic = start(words, directory)) {
+        try (ResticProcess restic = start(arguments, directory)) {
             awaitExit(restic, progress);
             String _ = outputOrThrow(restic);
         }
@@ -356,8 +356,8 @@ public final class Restic implements Closeable {
         return Files.readAllLines(Path.of("/proc/sys/kernel", name)).getFirst();
     }
 
-    private String runWithDeadline(List<String> words, Deadline deadline) throws IOException, InterruptedException {
-        try (ResticProcess restic = start(words, directory)) {
+    private String runWithDeadline(List<String> arguments, Deadline deadline) throws IOException, InterruptedException {
+        try (ResticProcess restic = start(arguments, directory)) {
             while (!restic.await(POLL_INTERVAL)) {
                 failOnPermanentError(restic);
                 if (deadline.isOver()) {
@@ -368,8 +368,8 @@ public final class Restic implements Closeable {
         }
     }
 
-    private String runMonitored(List<String> words) throws IOException, InterruptedException {
-        try (ResticProcess restic = start(words, directory)) {
+    private String runMonitored(List<String> arguments) throws IOException, InterruptedException {
+        try (ResticProcess restic = start(arguments, directory)) {
             awaitExit(restic);
             return outputOrThrow(restic);
         }
@@ -380,13 +380,13 @@ public final class Restic implements Closeable {
     }
 
     /// Waits as long as restic moves data. While it does not, a second restic asks whether the repository answers.
-    private void awaitExit(ResticProcess restic, LongConsumer written) throws IOException, InterruptedException {
+    private void awaitExit(ResticProcess restic, LongConsumer progress) throws IOException, InterruptedException {
         Duration quiet = setup.responseTimeout().dividedBy(3);
         var stuck = new StallDeadline(STALL_TIMEOUT, () -> restic.transferredBytes() >> 18);
         var idle = new StallDeadline(quiet, () -> restic.transferredBytes() >> 18);
         while (!restic.await(POLL_INTERVAL)) {
             failOnPermanentError(restic);
-            written.accept(restic.writtenBytes());
+            progress.accept(restic.writtenBytes());
             if (stuck.isOver()) {
                 throw new ResticException(ResticFailure.SILENT, restic.errors());
             }
@@ -398,9 +398,9 @@ public final class Restic implements Closeable {
     }
 
     private void failOnPermanentError(ResticProcess restic) throws ResticException {
-        String said = restic.errors();
-        if (ResticFailure.classify(said).isPermanent()) {
-            throw new ResticException(ResticFailure.classify(said), said);
+        String stderr = restic.errors();
+        if (ResticFailure.classify(stderr).isPermanent()) {
+            throw new ResticException(ResticFailure.classify(stderr), stderr);
         }
     }
 
@@ -415,37 +415,37 @@ public final class Restic implements Closeable {
                     "%s responds with too much for the daemon's memory: delete snapshots with restic forget, or give the daemon more memory with PANAL_DAEMON_HEAP"
                             .formatted(repository));
         }
-        if (restic.exitStatus() == NOT_INSTALLED) {
+        if (restic.exitStatus() == EXIT_NOT_INSTALLED) {
             throw new IOException("restic is not installed on this node: run apt-get install restic there");
         }
         if (restic.exitStatus() != 0) {
-            String said = Optional.of(takeSshErrors() + restic.errors())
+            String stderr = Optional.of(takeSshErrors() + restic.errors())
                     .filter(text -> !text.isEmpty())
                     .orElse("ended with status " + restic.exitStatus());
-            throw new ResticException(ResticFailure.classify(said), said);
+            throw new ResticException(ResticFailure.classify(stderr), stderr);
         }
     }
 
     private String takeSshErrors() throws IOException {
         var log = new DurableFile(directory.resolve(Repository.SSH_LOG));
-        String said = log.read()
+        String errors = log.read()
                 .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
                 .orElse("");
         Files.deleteIfExists(log.path());
-        return said;
+        return errors;
     }
 
-    private ResticProcess start(List<String> words, Path directory) throws IOException {
-        return start(words, directory, JSON_EXPANSION);
+    private ResticProcess start(List<String> arguments, Path directory) throws IOException {
+        return start(arguments, directory, JSON_EXPANSION);
     }
 
-    private ResticProcess start(List<String> words, Path directory, int expansion) throws IOException {
-        return new ResticProcess(command(words), repository.environment(), directory, expansion);
+    private ResticProcess start(List<String> arguments, Path directory, int expansion) throws IOException {
+        return new ResticProcess(command(arguments), repository.environment(), directory, expansion);
     }
 
-    private List<String> command(List<String> words) throws IOException {
+    private List<String> command(List<String> arguments) throws IOException {
         List<String> renaming = List.of("unshare", "--uts", "sh", "-c", RENAME_HOST, lockHost());
-        return Stream.of(renaming, List.of(setup.program(), "--no-cache", "--quiet"), options, words)
+        return Stream.of(renaming, List.of(setup.program(), "--no-cache", "--quiet"), options, arguments)
                 .flatMap(List::stream)
                 .toList();
     }

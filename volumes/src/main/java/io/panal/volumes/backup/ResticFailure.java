@@ -31,17 +31,17 @@ enum ResticFailure {
             "does not respond: check its server and the network from this node, and try again"),
     OTHER("", "cannot be used: remove the cause, and try again");
 
-    private final Pattern words;
-    private final String sentence;
+    private final Pattern pattern;
+    private final String explanation;
 
-    ResticFailure(String words, String sentence) {
-        this.words = Pattern.compile(words);
-        this.sentence = sentence;
+    ResticFailure(String pattern, String explanation) {
+        this.pattern = Pattern.compile(pattern);
+        this.explanation = explanation;
     }
 
-    static ResticFailure classify(String said) {
+    static ResticFailure classify(String stderr) {
         return Arrays.stream(values())
-                .filter(kind -> kind.words.matcher(said).find())
+                .filter(kind -> kind.pattern.matcher(stderr).find())
                 .findFirst()
                 .orElseThrow();
     }
@@ -53,6 +53,6 @@ enum ResticFailure {
 
     /// Continues "the repository ...".
     String explanation() {
-        return sentence;
+        return explanation;
     }
 }

@@ -28,10 +28,10 @@ import java.util.regex.Pattern;
 
 /// One run of restic. The kernel kills it when the daemon dies.
 final class ResticProcess implements AutoCloseable {
-    private static final int KEPT_LINES = 20;
-    private static final int LONGEST_LINE = 500;
-    private static final int LONGEST_READ_LINE = 65_536;
-    private static final Pattern VANISHED = Pattern.compile(
+    private static final int ERROR_LINES_MAX = 20;
+    private static final int KEPT_LINE_CHARS_MAX = 500;
+    private static final int READ_LINE_CHARS_MAX = 65_536;
+    private static final Pattern VANISHED_FILE_ERROR = Pattern.compile(
             "no such file|\"Err\":2\\b|at least one source file could not be read|failed to read all source data");
 
     private final Process process;
@@ -41,8 +41,8 @@ final class ResticProcess implements AutoCloseable {
     private final List<byte[]> output = new ArrayList<>();
     private final MemoryAccount.Claim memory = MemoryAccount.claim("restic's output");
     private boolean isClosed;
-    private volatile boolean hasOnlyVanished = true;
-    private volatile boolean isCutOff;
+    private volatile boolean hasOnlyVanishedFileErrors = true;
+    private volatile boolean isOutputTooLarge;
 
     /// @param directory restic's working directory
     /// @param expansion the memory to claim for each byte of output; a full account ends restic. Whoever can
@@ -84,7 +84,7 @@ final class ResticProcess implements AutoCloseable {
                 append(Arrays.copyOf(piece, count), expansion);
             }
         } catch (MemoryExhaustedException _) {
-            isCutOff = true;
+            isOutputTooLarge = true;
             process.toHandle().destroyForcibly();
         } catch (IOException failed) {
             recordErrorLine("cannot read the output: " + failed.getMessage());
@@ -106,12 +106,12 @@ final class ResticProcess implements AutoCloseable {
     private void readErrors() {
         try (BufferedReader lines = process.errorReader(UTF_8)) {
             var line = new StringBuilder();
-            for (int each = lines.read(); each >= 0; each = lines.read()) {
-                if (each == '\n' || each == '\r') {
+            for (int character = lines.read(); character >= 0; character = lines.read()) {
+                if (character == '\n' || character == '\r') {
                     recordErrorLine(line.toString());
                     line.setLength(0);
-                } else if (line.length() < LONGEST_READ_LINE) {
-                    line.append((char) each);
+                } else if (line.length() < READ_LINE_CHARS_MAX) {
+                    line.append((char) character);
                 }
             }
             recordErrorLine(line.toString());
@@ -124,13 +124,13 @@ final class ResticProcess implements AutoCloseable {
         if (line.isBlank()) {
             return;
         }
-        if (!VANISHED.matcher(line).find()) {
-            hasOnlyVanished = false;
+        if (!VANISHED_FILE_ERROR.matcher(line).find()) {
+            hasOnlyVanishedFileErrors = false;
         }
-        if (errors.size() == KEPT_LINES) {
+        if (errors.size() == ERROR_LINES_MAX) {
             errors.removeFirst();
         }
-        errors.add(Printable.line(line.substring(0, Math.min(line.length(), LONGEST_LINE))));
+        errors.add(Printable.line(line.substring(0, Math.min(line.length(), KEPT_LINE_CHARS_MAX))));
     }
 
     /// Writes restic's input on another thread. If that fails, restic never sees the input's end, which it
@@ -166,7 +166,7 @@ final class ResticProcess implements AutoCloseable {
 
     /// Whether it has printed more than it may.
     boolean isOutputTooLarge() {
-        return isCutOff;
+        return isOutputTooLarge;
     }
 
     String output() {
@@ -187,7 +187,7 @@ final class ResticProcess implements AutoCloseable {
 
     /// Whether all its complaints are about files that were deleted while it ran.
     boolean hasOnlyVanishedFileErrors() {
-        return hasOnlyVanished;
+        return hasOnlyVanishedFileErrors;
     }
 
     /// How much it has read and written, from files and sockets; zero when it has ended.

@@ -16,7 +16,7 @@ import java.util.List;
 ///
 /// @param path a directory on the volumes' file system
 record ScratchDirectory(Path path, VolumeCommands commands) implements Closeable {
-    private static final String VIEW = "view/_data";
+    private static final String CONFINED_MOUNT_POINT = "view/_data";
 
     static ScratchDirectory createIn(Path root, VolumeCommands commands) throws IOException {
         return new ScratchDirectory(Files.createTempDirectory(Files.createDirectories(root), ""), commands);
@@ -32,7 +32,7 @@ record ScratchDirectory(Path path, VolumeCommands commands) implements Closeable
     ///
     /// @param access `ro` or `rw`
     Path mountConfined(Path tree, String access) throws IOException {
-        Path view = Files.createDirectories(path.resolve(VIEW)).toRealPath();
+        Path view = Files.createDirectories(path.resolve(CONFINED_MOUNT_POINT)).toRealPath();
         HostMounts.mount("none", tree.toString(), view, List.of("bind", access, "nodev", "nosymfollow"));
         return view;
     }
@@ -43,7 +43,7 @@ record ScratchDirectory(Path path, VolumeCommands commands) implements Closeable
         boolean _ = SingleUseThread.run(() -> {
             if (Files.isDirectory(path)) {
                 commands.killLeftoverCommand(pidFile());
-                HostMounts.unmount(path.toRealPath().resolve(VIEW));
+                HostMounts.unmount(path.toRealPath().resolve(CONFINED_MOUNT_POINT));
             }
             Subvolumes.delete(path);
             return true;

@@ -24,10 +24,10 @@ import tools.jackson.core.StreamWriteFeature;
 /// The state contains all secrets, the authority's key and the unlock key, so it goes through pipes and never into
 /// a file. Only the repository's password protects it.
 public final class SwarmBackups {
-    private static final String TAG = "swarm";
-    private static final String FILE = "swarm-state";
-    private static final String IMAGES = "image";
-    private static final String IMAGE = "image=";
+    private static final String STATE_TAG = "swarm";
+    private static final String STATE_FILE = "swarm-state";
+    private static final String IMAGE_SNAPSHOT_TAG = "image";
+    private static final String IMAGE_NAME_TAG = "image=";
     private static final String ARCHIVE = "image.tar";
 
     private final RepositorySeries series;
@@ -43,32 +43,32 @@ public final class SwarmBackups {
         void read(String name, Path archive) throws IOException;
     }
 
-    /// @param file the repository that the user's file names
-    public SwarmBackups(Repository file, Restic.Setup setup) throws IOException {
-        series = new RepositorySeries(file.derive(Repositories.STATE), setup);
+    /// @param root the repository that the user's file names
+    public SwarmBackups(Repository root, Restic.Setup setup) throws IOException {
+        series = new RepositorySeries(root.derive(Repositories.STATE), setup);
     }
 
     /// @param keep the rules of retention, for this swarm's snapshots
     public BackupResult save(View view, List<Image> images, Map<String, Integer> keep)
             throws IOException, InterruptedException {
         String author = Repositories.author(view.cluster().orElseThrow());
-        List<String> tags = new ArrayList<>(List.of(TAG, Backup.AUTHOR + author));
-        try (Restic restic = series.openForWriting(TAG, author)) {
-            List<Backup> present = images.isEmpty() ? List.of() : restic.list(IMAGES);
+        List<String> tags = new ArrayList<>(List.of(STATE_TAG, Backup.AUTHOR_TAG + author));
+        try (Restic restic = series.openForWriting(STATE_TAG, author)) {
+            List<Backup> present = images.isEmpty() ? List.of() : restic.list(IMAGE_SNAPSHOT_TAG);
             for (Image image : images) {
-                tags.add(IMAGE + image.name());
-                if (present.stream().noneMatch(backup -> backup.tags().contains(IMAGE + image.name()))) {
-                    String _ = restic.save(ARCHIVE, image.archive(), List.of(IMAGES, IMAGE + image.name()));
+                tags.add(IMAGE_NAME_TAG + image.name());
+                if (present.stream().noneMatch(backup -> backup.tags().contains(IMAGE_NAME_TAG + image.name()))) {
+                    String _ = restic.save(ARCHIVE, image.archive(), List.of(IMAGE_SNAPSHOT_TAG, IMAGE_NAME_TAG + image.name()));
                 }
             }
-            BackupResult saved = new BackupResult(restic.save(FILE, to -> write(view, to), tags), "", 0)
-                    .applyRetention(restic, TAG + "," + Backup.AUTHOR + author, keep);
+            BackupResult saved = new BackupResult(restic.save(STATE_FILE, to -> write(view, to), tags), "", 0)
+                    .applyRetention(restic, STATE_TAG + "," + Backup.AUTHOR_TAG + author, keep);
             if (!keep.isEmpty() && saved.notice().isEmpty()) {
-                Set<String> needed = restic.list(TAG).stream()
-                        .flatMap(state -> state.tagValues(IMAGE))
+                Set<String> needed = restic.list(STATE_TAG).stream()
+                        .flatMap(state -> state.tagValues(IMAGE_NAME_TAG))
                         .collect(Collectors.toSet());
-                restic.forget(restic.list(IMAGES).stream()
-                        .filter(backup -> backup.tagValues(IMAGE).noneMatch(needed::contains))
+                restic.forget(restic.list(IMAGE_SNAPSHOT_TAG).stream()
+                        .filter(backup -> backup.tagValues(IMAGE_NAME_TAG).noneMatch(needed::contains))
                         .toList());
             }
             return saved;
@@ -86,7 +86,7 @@ public final class SwarmBackups {
 
     /// Oldest first.
     public List<Backup> list() throws IOException, InterruptedException {
-        return series.list(TAG);
+        return series.list(STATE_TAG);
     }
 
     /// @param requested an id; empty for the newest
@@ -106,11 +106,11 @@ public final class SwarmBackups {
     ///
     /// @param scratch a new directory for one image at a time
     public View read(Backup backup, ImageReader images, Path scratch) throws IOException, InterruptedException {
-        try (var restic = new Restic(series.find(TAG, backup.id()).repository(), series.setup())) {
-            View view = Snapshot.read(restic.read(backup, FILE));
-            List<String> requested = backup.tagValues(IMAGE).toList();
-            for (Backup image : requested.isEmpty() ? List.<Backup>of() : restic.list(IMAGES)) {
-                Optional<String> name = image.tagValue(IMAGE).filter(requested::contains);
+        try (var restic = new Restic(series.find(STATE_TAG, backup.id()).repository(), series.setup())) {
+            View view = Snapshot.read(restic.read(backup, STATE_FILE));
+            List<String> requested = backup.tagValues(IMAGE_NAME_TAG).toList();
+            for (Backup image : requested.isEmpty() ? List.<Backup>of() : restic.list(IMAGE_SNAPSHOT_TAG)) {
+                Optional<String> name = image.tagValue(IMAGE_NAME_TAG).filter(requested::contains);
                 if (name.isPresent()) {
                     try {
                         restic.restore(image, Files.createDirectories(scratch), _ -> {});

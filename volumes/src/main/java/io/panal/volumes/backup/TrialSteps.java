@@ -27,7 +27,7 @@ record TrialSteps(
     /// Then a healthy service has had its chance.
     private static final Duration HEALTHY_TIMEOUT = Duration.ofSeconds(15);
 
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
     private static final Duration RESTART_DELAY = Duration.ofSeconds(2);
 
     void load(Path data, String command, Path dump) throws IOException, InterruptedException {
@@ -55,13 +55,13 @@ record TrialSteps(
     private void requireHealth() throws IOException {
         for (Container container : trialContainers()) {
             if (container.plan().host().health().isPresent() && !hasHealthStatus(container, Health.Status.HEALTHY)) {
-                String said = container.health().stream()
+                String lastProbeOutput = container.health().stream()
                         .flatMap(health -> health.log().reversed().stream())
                         .findFirst()
                         .map(probe -> ": " + probe.summary())
                         .orElse("");
                 throw new IOException("%s does not become healthy with this data in a private network%s"
-                        .formatted(container.plan().name(), said));
+                        .formatted(container.plan().name(), lastProbeOutput));
             }
         }
     }
@@ -95,7 +95,7 @@ record TrialSteps(
                     throw failed;
                 }
             }
-            Thread.sleep(PAUSE);
+            Thread.sleep(RETRY_DELAY);
         }
     }
 
@@ -122,16 +122,16 @@ record TrialSteps(
     }
 
     private String formatLastLogLines() throws IOException {
-        var said = new StringBuilder();
+        var output = new StringBuilder();
         for (Container container : trialContainers()) {
             if (container.plan().host().log().kept()) {
                 containers.logs(
                         container.id(),
                         new LogQuery(true, true, Optional.empty(), Optional.empty(), 3, false),
-                        (_, _, text) -> said.append(UTF_8.decode(text.duplicate())));
+                        (_, _, text) -> output.append(UTF_8.decode(text.duplicate())));
             }
         }
-        return said.isEmpty() ? "" : ": " + Printable.line(said.toString(), 500).strip();
+        return output.isEmpty() ? "" : ": " + Printable.line(output.toString(), 500).strip();
     }
 
     private interface Step {

@@ -49,9 +49,9 @@ public final class VolumeBackups {
     private final VolumeContainers users;
     private final VolumeCommands commands;
     /// Each local copy must see the room that the others have taken.
-    private final ReentrantLock copying = new ReentrantLock(true);
+    private final ReentrantLock localCopyLock = new ReentrantLock(true);
     /// Many volumes have the same schedule, and restic takes a processor and some hundred megabytes.
-    private final Semaphore restics = new Semaphore(3, true);
+    private final Semaphore resticPermits = new Semaphore(3, true);
 
     /// One volume of a backup.
     ///
@@ -178,11 +178,11 @@ public final class VolumeBackups {
     }
 
     private <T> T runWithResticPermit(ResticCall<T> call) throws IOException, InterruptedException {
-        restics.acquire();
+        resticPermits.acquire();
         try {
             return call.run();
         } finally {
-            restics.release();
+            resticPermits.release();
         }
     }
 
@@ -198,39 +198,39 @@ public final class VolumeBackups {
 
     /// Makes the copies and snapshots. The containers rest only for the last local copy, never for the repository.
     private void capture(List<PreparedPart> pieces, BooleanSupplier mayPause) throws IOException, InterruptedException {
-        List<PreparedPart> still = pieces.stream()
+        List<PreparedPart> capturedParts = pieces.stream()
                 .filter(piece -> piece.method() == Method.PAUSE || piece.method() == Method.SNAPSHOT)
                 .toList();
-        if (still.isEmpty()) {
+        if (capturedParts.isEmpty()) {
             return;
         }
-        copying.lockInterruptibly();
+        localCopyLock.lockInterruptibly();
         try (var open = new ScratchDirectory.ResourceStack()) {
-            List<Pause.Action> lasts = new ArrayList<>();
-            for (PreparedPart piece : still) {
+            List<Pause.Action> finalSteps = new ArrayList<>();
+            for (PreparedPart piece : capturedParts) {
                 Path work = piece.work().path();
                 if (piece.method() == Method.SNAPSHOT) {
-                    lasts.add(() -> Subvolumes.snapshot(piece.part().data(), work.resolve(DATA)));
+                    finalSteps.add(() -> Subvolumes.snapshot(piece.part().data(), work.resolve(DATA)));
                 } else {
                     // A first copy from before a long wait would make the pause long.
                     awaitReleasingLock(mayPause);
                     VolumeSender sender =
                             open.add(sender(piece.part().data(), piece.part().settings(), work.resolve("scratch")));
                     sender.copyTo(Pass.FIRST, work);
-                    lasts.add(() -> sender.copyTo(Pass.LAST, work));
+                    finalSteps.add(() -> sender.copyTo(Pass.LAST, work));
                 }
             }
-            Pause.Action all = () -> {
-                for (Pause.Action last : lasts) {
-                    last.run();
+            Pause.Action allFinalSteps = () -> {
+                for (Pause.Action finalStep : finalSteps) {
+                    finalStep.run();
                 }
             };
-            if (still.size() == 1 && still.getFirst().method() == Method.SNAPSHOT) {
-                all.run();
+            if (capturedParts.size() == 1 && capturedParts.getFirst().method() == Method.SNAPSHOT) {
+                allFinalSteps.run();
             } else {
                 awaitReleasingLock(mayPause);
                 Pause pause = runWhileFrozen(
-                        still.stream().map(piece -> piece.part().data()).toList(), all);
+                        capturedParts.stream().map(piece -> piece.part().data()).toList(), allFinalSteps);
                 LOG.log(INFO, () -> "containers were paused for a backup took=" + pause.length());
                 if (pause.isDisturbed()) {
                     throw new IOException(
@@ -243,13 +243,13 @@ public final class VolumeBackups {
                             .formatted(refused.getMessage()),
                     refused);
         } finally {
-            copying.unlock();
+            localCopyLock.unlock();
         }
     }
 
     /// Other volumes are copied meanwhile.
     private void awaitReleasingLock(BooleanSupplier condition) throws InterruptedException {
-        var unlocked = copying.newCondition();
+        var unlocked = localCopyLock.newCondition();
         while (!condition.getAsBoolean()) {
             boolean _ = unlocked.await(200, TimeUnit.MILLISECONDS);
         }
@@ -261,11 +261,11 @@ public final class VolumeBackups {
         long sizeBytes = FileTrees.sizeBytes(source);
         List<String> tags = new ArrayList<>(List.of(
                 tag(part.name()),
-                Backup.AUTHOR + part.order().author(),
-                Backup.MOMENT + part.order().run(),
-                Backup.METHOD + piece.method().name().toLowerCase(Locale.ROOT),
-                Backup.BYTES + sizeBytes));
-        all.stream().filter(other -> !other.equals(part)).forEach(other -> tags.add(Backup.COMPANION + other.name()));
+                Backup.AUTHOR_TAG + part.order().author(),
+                Backup.RUN_TAG + part.order().run(),
+                Backup.METHOD_TAG + piece.method().name().toLowerCase(Locale.ROOT),
+                Backup.BYTES_TAG + sizeBytes));
+        all.stream().filter(other -> !other.equals(part)).forEach(other -> tags.add(Backup.COMPANION_TAG + other.name()));
         tags.addAll(part.order().tags());
         try (ScratchDirectory _ = piece.work()) {
             return new BackupResult(
@@ -302,6 +302,6 @@ public final class VolumeBackups {
         return saved.sizeBytes() == 0
                 ? saved
                 : runWithResticPermit(() -> saved.applyRetention(
-                        piece.restic(), tag(piece.part().name()) + "," + Backup.AUTHOR + order.author(), order.keep()));
+                        piece.restic(), tag(piece.part().name()) + "," + Backup.AUTHOR_TAG + order.author(), order.keep()));
     }
 }

@@ -36,31 +36,31 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// A dump goes to a file before restic sees it, because restic 0.14 would store the half output of one that fails.
 final class VolumeCommands {
-    private static final int NOT_FOUND = 127;
-    private static final int KEPT_CHARACTERS = 300;
+    private static final int EXIT_COMMAND_NOT_FOUND = 127;
+    private static final int STDERR_CHARACTERS_MAX = 300;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final Containers containers;
     private final VolumeContainers users;
-    private final Duration silence;
-    private final List<String> admitted;
+    private final Duration outputTimeout;
+    private final List<String> allowedTrialContainers;
 
-    /// @param silence how long a command may go on without output. Loading has no limit, because it prints nothing for
-    ///   hours
-    VolumeCommands(Containers containers, VolumeContainers users, Duration silence) {
-        this(containers, users, silence, List.of());
+    /// @param outputTimeout how long a command may go on without output. Loading has no limit, because it prints
+    /// nothing for hours
+    VolumeCommands(Containers containers, VolumeContainers users, Duration outputTimeout) {
+        this(containers, users, outputTimeout, List.of());
     }
 
-    private VolumeCommands(Containers containers, VolumeContainers users, Duration silence, List<String> admitted) {
-        this.admitted = admitted;
-        this.silence = silence;
+    private VolumeCommands(Containers containers, VolumeContainers users, Duration outputTimeout, List<String> allowedTrialContainers) {
+        this.allowedTrialContainers = allowedTrialContainers;
+        this.outputTimeout = outputTimeout;
         this.containers = containers;
         this.users = users;
     }
 
     /// The same for those containers of a trial for which the leader has judged the commands.
     VolumeCommands withTrialContainers(List<String> ids) {
-        return new VolumeCommands(containers, users, silence, ids);
+        return new VolumeCommands(containers, users, outputTimeout, ids);
     }
 
     /// A command with its streams.
@@ -77,8 +77,8 @@ final class VolumeCommands {
         void write(byte[] bytes) throws IOException;
     }
 
-    /// @param note a file for [#killLeftoverCommand]
-    void dump(Path data, String command, Path file, DurableFile note) throws IOException, InterruptedException {
+    /// @param pidFile a file for [#killLeftoverCommand]
+    void dump(Path data, String command, Path file, DurableFile pidFile) throws IOException, InterruptedException {
         try (OutputStream to = Files.newOutputStream(file)) {
             FileStore disk = Files.getFileStore(file);
             long reserve = DiskSpacePolicy.reserveForServices(disk);
@@ -88,24 +88,24 @@ final class VolumeCommands {
                 }
                 to.write(bytes);
             };
-            run(data, new Invocation(Label.BACKUP_DUMP, command, Optional.empty(), guarded, note));
+            run(data, new Invocation(Label.BACKUP_DUMP, command, Optional.empty(), guarded, pidFile));
         }
         if (Files.size(file) == 0) {
             throw new IOException("the dump command printed nothing: make it write to its standard output");
         }
     }
 
-    void load(Path data, String command, Path file, DurableFile note) throws IOException, InterruptedException {
-        run(data, new Invocation(Label.BACKUP_LOAD, command, Optional.of(file), _ -> {}, note));
+    void load(Path data, String command, Path file, DurableFile pidFile) throws IOException, InterruptedException {
+        run(data, new Invocation(Label.BACKUP_LOAD, command, Optional.of(file), _ -> {}, pidFile));
     }
 
-    void check(Path data, String command, DurableFile note) throws IOException, InterruptedException {
-        run(data, new Invocation(Label.BACKUP_CHECK, command, Optional.empty(), _ -> {}, note));
+    void check(Path data, String command, DurableFile pidFile) throws IOException, InterruptedException {
+        run(data, new Invocation(Label.BACKUP_CHECK, command, Optional.empty(), _ -> {}, pidFile));
     }
 
     /// Does nothing if no container is ready for it.
-    void flush(Path data, String command, DurableFile note) throws IOException, InterruptedException {
-        var flush = new Invocation(Label.VOLUME_FLUSH, command, Optional.empty(), _ -> {}, note);
+    void flush(Path data, String command, DurableFile pidFile) throws IOException, InterruptedException {
+        var flush = new Invocation(Label.VOLUME_FLUSH, command, Optional.empty(), _ -> {}, pidFile);
         if (!candidates(data, flush).isEmpty()) {
             run(data, flush);
         }
@@ -122,16 +122,16 @@ final class VolumeCommands {
             if (status == 0) {
                 return;
             }
-            String said =
+            String stderr =
                     Printable.line(errors.toString()).replaceAll(" +", " ").strip();
             failure = "the %s command ended with status %d in %s%s: remove the cause, or correct the label %s"
                     .formatted(
                             run.kind(),
                             status,
                             container.plan().name(),
-                            said.isEmpty() ? "" : " (" + said + ")",
+                            stderr.isEmpty() ? "" : " (" + stderr + ")",
                             run.label());
-            if (status != NOT_FOUND) {
+            if (status != EXIT_COMMAND_NOT_FOUND) {
                 break;
             }
         }
@@ -142,7 +142,7 @@ final class VolumeCommands {
     private boolean mayRun(Container container, Path data, Invocation run) {
         var origin = container.plan().origin();
         return origin.owner() instanceof Owner.Trial
-                ? admitted.contains(container.id())
+                ? allowedTrialContainers.contains(container.id())
                 : origin.hostConfig().files().mounts().stream()
                         .filter(mount -> mount.source().equals(Volumes.nameOf(data)))
                         .anyMatch(mount -> VolumeSettings.of(mount.volumeLabels())
@@ -191,13 +191,13 @@ final class VolumeCommands {
                     printed.addAndGet(bytes.length);
                     run.output().write(bytes);
                 } else {
-                    errors.append(new String(bytes, UTF_8)).delete(0, Math.max(0, errors.length() - KEPT_CHARACTERS));
+                    errors.append(new String(bytes, UTF_8)).delete(0, Math.max(0, errors.length() - STDERR_CHARACTERS_MAX));
                 }
             });
             if (hung.get()) {
                 throw new IOException(
                         "the %s command has printed nothing for %s, and was killed: find out what it waits for"
-                                .formatted(run.kind(), Durations.format(silence.toNanos())));
+                                .formatted(run.kind(), Durations.format(outputTimeout.toNanos())));
             }
             return execution.await();
         } finally {
@@ -211,7 +211,7 @@ final class VolumeCommands {
 
     private void killWhenStalled(Execution execution, AtomicLong printed, AtomicBoolean hung) {
         try {
-            for (var stall = new StallDeadline(silence, printed::get); !stall.isOver(); ) {
+            for (var stall = new StallDeadline(outputTimeout, printed::get); !stall.isOver(); ) {
                 Thread.sleep(POLL_INTERVAL);
             }
             hung.set(true);
@@ -235,9 +235,9 @@ final class VolumeCommands {
     }
 
     /// Kills the command that a killed daemon has left: it would wait for ever, and hold its database's locks.
-    void killLeftoverCommand(DurableFile note) throws IOException {
+    void killLeftoverCommand(DurableFile pidFile) throws IOException {
         String[] words =
-                note.read().map(bytes -> new String(bytes, UTF_8)).orElse("").split(" ", -1);
+                pidFile.read().map(bytes -> new String(bytes, UTF_8)).orElse("").split(" ", -1);
         boolean runs = containers
                 .find(words[0])
                 .filter(container -> container.state() instanceof ContainerState.Running)
@@ -245,7 +245,7 @@ final class VolumeCommands {
         if (runs && containers.pids(words[0]).contains(Integer.valueOf(words[1]))) {
             kill(Integer.parseInt(words[1]));
         }
-        note.remove();
+        pidFile.remove();
     }
 
     /// The last of a pipeline first, so that it sees no end of its input.

@@ -31,13 +31,13 @@ final class VolumeContainers {
 
     private final Containers containers;
     /// The ids of the frozen containers, for the next daemon.
-    private final DurableFile frozen;
+    private final DurableFile pausedIdsFile;
     /// One pause at a time: the end of another would thaw a container that has both volumes.
-    private final ReentrantLock pausing = new ReentrantLock();
+    private final ReentrantLock pauseLock = new ReentrantLock();
 
-    VolumeContainers(Containers containers, Path note) {
+    VolumeContainers(Containers containers, Path pausedIdsPath) {
         this.containers = containers;
-        frozen = new DurableFile(note);
+        pausedIdsFile = new DurableFile(pausedIdsPath);
     }
 
     List<Container> findRunning(Path data) {
@@ -71,7 +71,7 @@ final class VolumeContainers {
     /// has paused stays so.
     Pause runWhileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
         List<HeldLock> announced = new ArrayList<>();
-        pausing.lockInterruptibly();
+        pauseLock.lockInterruptibly();
         try {
             thaw();
             List<String> ids = findRunning(data).stream()
@@ -87,25 +87,25 @@ final class VolumeContainers {
             }
         } finally {
             announced.forEach(HeldLock::close);
-            pausing.unlock();
+            pauseLock.unlock();
         }
     }
 
     private Pause pauseAndRun(List<String> ids, List<Path> data, Pause.Action work) throws IOException, InterruptedException {
-        frozen.write(String.join("\n", ids).getBytes(UTF_8));
+        pausedIdsFile.write(String.join("\n", ids).getBytes(UTF_8));
         Stopwatch pause = Stopwatch.start();
-        boolean isStill;
+        boolean isUndisturbed;
         try {
             for (String id : ids) {
                 freeze(id);
             }
             List<ContainerState> before = states(data);
             work.run();
-            isStill = states(data).equals(before) && findRunning(data).stream().allMatch(VolumeContainers::isPaused);
+            isUndisturbed = states(data).equals(before) && findRunning(data).stream().allMatch(VolumeContainers::isPaused);
         } finally {
             thaw();
         }
-        return new Pause(ids.isEmpty() ? Duration.ZERO : pause.elapsed(), !isStill);
+        return new Pause(ids.isEmpty() ? Duration.ZERO : pause.elapsed(), !isUndisturbed);
     }
 
     /// A container that has just ended needs no pause. The runtime knows of its end before the daemon does.
@@ -137,14 +137,14 @@ final class VolumeContainers {
     /// Ends a pause, also that of a daemon that was killed. An interrupt does not prevent it.
     void thaw() throws IOException {
         boolean _ = SingleUseThread.run(() -> {
-            Optional<byte[]> ids = frozen.read();
+            Optional<byte[]> ids = pausedIdsFile.read();
             if (ids.isEmpty()) {
                 return false;
             }
             for (String id : new String(ids.get(), UTF_8).lines().toList()) {
                 resume(id);
             }
-            frozen.remove();
+            pausedIdsFile.remove();
             return true;
         });
     }

@@ -31,7 +31,7 @@ public final class VolumeRestores {
     private static final String DUMP = VolumeBackups.DUMP;
 
     /// A needed service may have no health check, or one that passes before it listens.
-    private static final Duration PARTNER_START = Duration.ofSeconds(45);
+    private static final Duration DEPENDENCY_STARTUP_GRACE = Duration.ofSeconds(45);
 
     private final Containers containers;
     private final VolumeCommands commands;
@@ -97,7 +97,7 @@ public final class VolumeRestores {
     /// @return what the trial had to do without; empty if nothing
     /// @throws IOException if they are of no use, with the reason
     public String verify(List<VolumeOrder.Check> checks) throws IOException, InterruptedException {
-        VolumeOrder.Check tried = checks.stream()
+        VolumeOrder.Check mainCheck = checks.stream()
                 .filter(check -> !check.trial().services().isEmpty())
                 .findFirst()
                 .orElseThrow(
@@ -131,8 +131,8 @@ public final class VolumeRestores {
             }
             try {
                 TrialSteps steps = attempt.start(services);
-                attempt.load(new VolumeOrder.Copy(tried.source(), tried.trial().load()), steps);
-                steps.check(attempt.dataOf(tried.source()), tried.command());
+                attempt.load(new VolumeOrder.Copy(mainCheck.source(), mainCheck.trial().load()), steps);
+                steps.check(attempt.dataOf(mainCheck.source()), mainCheck.command());
             } catch (IOException failed) {
                 // The gaps come first: they are the likely cause, and a long text is cut.
                 throw gaps.isEmpty()
@@ -148,7 +148,7 @@ public final class VolumeRestores {
         private final ScratchDirectory work;
         private final BackupTrials.OpenTrial trial;
         private final Map<String, Path> data;
-        private Deadline patience = Deadline.after(Duration.ZERO);
+        private Deadline startupGrace = Deadline.after(Duration.ZERO);
 
         TrialRun(ScratchDirectory work, BackupTrials.OpenTrial trial, Map<String, Path> data) {
             this.work = work;
@@ -172,7 +172,7 @@ public final class VolumeRestores {
             for (Assignment service : services) {
                 ids.add(trial.start(service, data));
             }
-            return new TrialSteps(containers, commands, ids, work.pidFile(), patience);
+            return new TrialSteps(containers, commands, ids, work.pidFile(), startupGrace);
         }
 
         void load(VolumeOrder.Copy copy, TrialSteps steps) throws IOException, InterruptedException {
@@ -201,7 +201,7 @@ public final class VolumeRestores {
                     load(copy, steps);
                 }
                 steps.awaitHealth();
-                patience = Deadline.after(PARTNER_START);
+                startupGrace = Deadline.after(DEPENDENCY_STARTUP_GRACE);
                 return Optional.empty();
             } catch (IOException failed) {
                 return Optional.of(

@@ -29,7 +29,7 @@ import tools.jackson.databind.JsonNode;
 /// Asks a dockerd what only it knows about its volumes. Requests have no version, so every release answers them.
 record DockerEngine(Path socket) {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
-    private static final List<String> STOPPED = List.of("created", "exited", "dead", "removing");
+    private static final List<String> STOPPED_STATES = List.of("created", "exited", "dead", "removing");
 
     /// Limits the reported containers, which must fit into one message with the volumes.
     private static final int CONTAINERS_MAX = 300;
@@ -66,11 +66,11 @@ record DockerEngine(Path socket) {
                 users.computeIfAbsent(mount.path("Name").asString(""), _ -> new ArrayList<>())
                         .add(new DockerVolume.User(
                                 nameOf(container),
-                                labels.path(VolumeCarrier.STACK).asString(""),
+                                labels.path(VolumeCarrier.STACK_LABEL).asString(""),
                                 labels.path("com.docker.swarm.service.name").asString(""),
                                 labels.path("com.docker.swarm.task.id").asString(""),
                                 mount.path("Destination").asString(""),
-                                !STOPPED.contains(container.path("State").asString(""))));
+                                !STOPPED_STATES.contains(container.path("State").asString(""))));
             }
         }
         return users;
@@ -92,7 +92,7 @@ record DockerEngine(Path socket) {
                 container.path("Id").asString(""),
                 nameOf(container),
                 container.path("Image").asString(""),
-                !STOPPED.contains(container.path("State").asString("")),
+                !STOPPED_STATES.contains(container.path("State").asString("")),
                 List.copyOf(container.at("/NetworkSettings/Networks").propertyNames()),
                 container
                         .path("Mounts")
@@ -127,9 +127,9 @@ record DockerEngine(Path socket) {
 
     /// @return empty for status 404
     private <T> Optional<T> call(String request, byte[] body, Class<T> type) throws IOException {
-        Callable<Optional<T>> question = () -> exchange(request, body).map(json -> Codec.JSON.read(json, type));
+        Callable<Optional<T>> httpCall = () -> exchange(request, body).map(json -> Codec.JSON.read(json, type));
         try {
-            return ParallelQueries.queryAll(List.of(socket), _ -> question, TIMEOUT)
+            return ParallelQueries.queryAll(List.of(socket), _ -> httpCall, TIMEOUT)
                     .getFirst()
                     .get();
         } catch (CancellationException _) {

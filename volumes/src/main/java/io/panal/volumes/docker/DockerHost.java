@@ -19,25 +19,25 @@ import tools.jackson.databind.JsonNode;
 public final class DockerHost {
     static final String ROOT_VARIABLE = "PANAL_DOCKER_ROOT";
     static final String SOCKET_VARIABLE = "PANAL_DOCKER_HOST";
-    private static final Path USUAL_RUN = Path.of("/run/panal");
+    private static final Path DEFAULT_EXEC_ROOT = Path.of("/run/panal");
 
     private final Map<String, String> environment;
-    private final boolean isOfServer;
+    private final boolean isSystemDaemon;
 
     /// Stays known while dockerd is stopped.
     private volatile List<String> lastArguments = List.of();
 
-    /// @param run the daemon's `exec-root`. With an unusual one it is an experiment or a test, which the server's
-    ///     Docker does not concern
-    public DockerHost(Path run, Map<String, String> environment) {
+    /// @param execRoot the daemon's `exec-root`. With an unusual one it is an experiment or a test, which the
+    /// server's Docker does not concern
+    public DockerHost(Path execRoot, Map<String, String> environment) {
         this.environment = Map.copyOf(environment);
-        this.isOfServer = run.equals(USUAL_RUN);
+        this.isSystemDaemon = execRoot.equals(DEFAULT_EXEC_ROOT);
     }
 
     /// The parent of Docker's volumes, without links; empty if there is none.
     Optional<Path> volumesRoot() {
         String named = environment.getOrDefault(ROOT_VARIABLE, "");
-        if (named.equals("none") || (named.isEmpty() && !isOfServer)) {
+        if (named.equals("none") || (named.isEmpty() && !isSystemDaemon)) {
             return Optional.empty();
         }
         try {

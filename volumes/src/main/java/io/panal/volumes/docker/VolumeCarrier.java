@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 
 /// Hands this server's volumes over, and knows which ones are still Docker's.
 public final class VolumeCarrier {
-    static final String STACK = "com.docker.stack.namespace";
-    private static final String ANONYMOUS = "com.docker.volume.anonymous";
+    static final String STACK_LABEL = "com.docker.stack.namespace";
+    private static final String ANONYMOUS_LABEL = "com.docker.volume.anonymous";
     private static final System.Logger LOG = System.getLogger(VolumeCarrier.class.getName());
 
     /// As many as fit into one message.
@@ -331,7 +331,7 @@ public final class VolumeCarrier {
             requireStoppedContainers(engine.orElseThrow(), name).stream()
                     .map(DockerVolume.User::stack)
                     .filter(stack -> Volumes.isAnonymous(name) && carry.newName().startsWith(stack + "_"))
-                    .forEach(stack -> labels.putIfAbsent(STACK, stack));
+                    .forEach(stack -> labels.putIfAbsent(STACK_LABEL, stack));
         }
         return () -> moveToPanal(from, carry.newName(), labels);
     }
@@ -340,7 +340,7 @@ public final class VolumeCarrier {
     private static Map<String, String> labelsFor(String name, Map<String, String> labels) {
         Map<String, String> kept = new TreeMap<>(labels);
         if (!Volumes.isAnonymous(name)) {
-            kept.remove(ANONYMOUS);
+            kept.remove(ANONYMOUS_LABEL);
         }
         return kept;
     }
@@ -357,12 +357,12 @@ public final class VolumeCarrier {
     }
 
     private boolean moveToPanal(Path from, String name, Map<String, String> labels) throws IOException {
-        State there = DockerHost.state(from);
-        boolean isHere = isPresent(stateInPanal(name));
-        if (there != State.FILLED && isHere && volumes.pathInDocker(name).equals(Optional.of(from))) {
+        State dockerState = DockerHost.state(from);
+        boolean existsInPanal = isPresent(stateInPanal(name));
+        if (dockerState != State.FILLED && existsInPanal && volumes.pathInDocker(name).equals(Optional.of(from))) {
             return false;
         }
-        requirePresent("Docker", there);
+        requirePresent("Docker", dockerState);
         DirectoryRenamer renames = DirectoryRenamer.read();
         throwIfPresent(obstacleInPanal(from, name, renames));
         requireUnused(name, false);
@@ -374,7 +374,7 @@ public final class VolumeCarrier {
                 renames.requireNotMounted(to);
             } catch (IOException used) {
                 renames.rename(to, from);
-                if (isHere) {
+                if (existsInPanal) {
                     Subvolumes.create(to);
                 }
                 throw used;
@@ -404,19 +404,19 @@ public final class VolumeCarrier {
 
     private boolean moveToDocker(Carry carry, Path to) throws IOException {
         String name = carry.name();
-        State here = stateInPanal(name);
-        State there = DockerHost.state(to);
-        if (here == State.CARRIED
-                && isPresent(there)
+        State panalState = stateInPanal(name);
+        State dockerState = DockerHost.state(to);
+        if (panalState == State.CARRIED
+                && isPresent(dockerState)
                 && volumes.pathInDocker(name).map(to::equals).orElse(name.equals(carry.newName()))) {
             return false;
         }
-        requirePresent("Panal", here);
-        throwIfPresent(describeNameConflict("Docker", carry.newName(), there));
+        requirePresent("Panal", panalState);
+        throwIfPresent(describeNameConflict("Docker", carry.newName(), dockerState));
         requireUnused(name, true);
         DirectoryRenamer renames = DirectoryRenamer.read();
         Optional<Pins> swarm = pins;
-        Optional<DurableFile> note =
+        Optional<DurableFile> removalMarker =
                 swarm.isEmpty() ? Optional.empty() : swarm.get().recordDeparture(name);
         try {
             volumes.exchangeWithDocker(name, Map.of(), to, from -> renames.rename(from, to));
@@ -428,8 +428,8 @@ public final class VolumeCarrier {
                 throw used;
             }
         } catch (IOException failed) {
-            if (note.isPresent() && volumes.find(name).isPresent()) {
-                note.get().remove();
+            if (removalMarker.isPresent() && volumes.find(name).isPresent()) {
+                removalMarker.get().remove();
             }
             throw failed;
         }

@@ -23,7 +23,7 @@ final class BackupJobs {
     private final VolumeCopies copies;
     private final VolumeBackups backups;
     private final VolumeRestores restores;
-    private final Runnable ended;
+    private final Runnable onJobEnded;
     private final Map<String, Run> runs = new ConcurrentHashMap<>();
     private volatile Set<String> awaitingBudget = Set.of();
 
@@ -42,11 +42,11 @@ final class BackupJobs {
         }
     }
 
-    BackupJobs(VolumeCopies copies, VolumeBackups backups, VolumeRestores restores, Runnable ended) {
+    BackupJobs(VolumeCopies copies, VolumeBackups backups, VolumeRestores restores, Runnable onJobEnded) {
         this.copies = copies;
         this.backups = backups;
         this.restores = restores;
-        this.ended = ended;
+        this.onJobEnded = onJobEnded;
     }
 
     /// Begins the runs whose volumes are all here, once the runs before them have ended. Cancels all others.
@@ -77,15 +77,15 @@ final class BackupJobs {
             }
         });
         runs.entrySet()
-                .removeIf(each -> !desired.containsKey(each.getKey())
-                        && !each.getValue().job().isRunning());
+                .removeIf(entry -> !desired.containsKey(entry.getKey())
+                        && !entry.getValue().job().isRunning());
         List<VolumeReports.Report> reports = new ArrayList<>();
         desired.forEach((id, jobOrders) -> {
             Run run = runs.get(id);
             if (run != null) {
                 jobOrders.forEach(order -> run.report(order).ifPresent(reports::add));
             } else if (runs.values().stream().noneMatch(other -> other.sharesVolumeWith(jobOrders))) {
-                Map<String, VolumeReports.OrderStatus> saved = new ConcurrentHashMap<>();
+                Map<String, VolumeReports.OrderStatus> results = new ConcurrentHashMap<>();
                 runs.put(
                         id,
                         new Run(
@@ -93,10 +93,10 @@ final class BackupJobs {
                                         id,
                                         _ -> MemoryOwner.ofVolume(
                                                         jobOrders.getFirst().name())
-                                                .call(() -> run(id, jobOrders, saved)),
-                                        ended),
+                                                .call(() -> run(id, jobOrders, results)),
+                                        onJobEnded),
                                 jobOrders,
-                                saved));
+                                results));
             }
         });
         return reports;

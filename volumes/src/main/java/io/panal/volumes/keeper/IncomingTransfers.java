@@ -28,17 +28,17 @@ final class IncomingTransfers {
     private static final System.Logger LOG = System.getLogger(IncomingTransfers.class.getName());
 
     /// Long enough for the source's daemon to start again.
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Duration PAUSE = Duration.ofSeconds(1);
-    private static final int BREAKS_MAX = 3;
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final int COPY_ATTEMPTS_MAX = 3;
 
     private final KeeperHost host;
     private final VolumeCopies copies;
     private final VolumeRestores restores;
 
     /// A drain may begin hundreds of moves. Last passes do not wait, because their services are stopped.
-    private final Semaphore firstPasses = new Semaphore(2, true);
+    private final Semaphore firstPassPermits = new Semaphore(2, true);
 
     IncomingTransfers(KeeperHost host, VolumeCopies copies, VolumeRestores restores) {
         this.restores = restores;
@@ -47,10 +47,10 @@ final class IncomingTransfers {
     }
 
     /// The work of one phase. It may be repeated after any interruption.
-    VolumeReports.OrderStatus receive(VolumeOrder order, VolumeOrder.Receive receive, Consumer<VolumeReports.OrderStatus> news)
+    VolumeReports.OrderStatus receive(VolumeOrder order, VolumeOrder.Receive receive, Consumer<VolumeReports.OrderStatus> statusListener)
             throws IOException, InterruptedException {
         Path incoming = copies.incoming(order.volume(), receive.transfer());
-        Progress progress = (done, total) -> news.accept(
+        Progress progress = (done, total) -> statusListener.accept(
                 new VolumeReports.Copied(receive.transfer(), receive.phase(), new Volume.Progress(done, total, false)));
         if (!copies.isComplete(incoming)) {
             if (copies.content(order.name()) == Volume.Content.SHARED) {
@@ -81,7 +81,7 @@ final class IncomingTransfers {
                         failed);
             }
         }
-        firstPasses.acquire();
+        firstPassPermits.acquire();
         try {
             switch (receive.source()) {
                 case VolumeOrder.FromNode source ->
@@ -96,7 +96,7 @@ final class IncomingTransfers {
                 }
             }
         } finally {
-            firstPasses.release();
+            firstPassPermits.release();
         }
     }
 
@@ -104,7 +104,7 @@ final class IncomingTransfers {
             throws IOException, InterruptedException {
         // Otherwise the copy could not take the volume's name after the service has stopped.
         copies.requireNoRunningContainer(order.name(), _ -> true);
-        for (int breaks = 1; ; breaks++) {
+        for (int attempt = 1; ; attempt++) {
             Socket socket = connect(source, request.serialize());
             try (socket) {
                 VolumeReceiver.receive(
@@ -113,7 +113,7 @@ final class IncomingTransfers {
             } catch (CopyRefusedException refused) {
                 throw refused;
             } catch (IOException broken) {
-                if (Thread.currentThread().isInterrupted() || breaks == BREAKS_MAX) {
+                if (Thread.currentThread().isInterrupted() || attempt == COPY_ATTEMPTS_MAX) {
                     throw new IOException(
                             "the copy broke off (%s): check both nodes and their network, and try again"
                                     .formatted(broken.getMessage()),
@@ -128,7 +128,7 @@ final class IncomingTransfers {
     }
 
     Socket connect(VolumeOrder.FromNode source, String request) throws IOException, InterruptedException {
-        Deadline end = Deadline.after(TIMEOUT);
+        Deadline end = Deadline.after(CONNECT_TIMEOUT);
         while (true) {
             try {
                 return host.connect(source, request);
@@ -141,7 +141,7 @@ final class IncomingTransfers {
                                     .formatted(source.address(), source.port(), failed.getMessage()),
                             failed);
                 }
-                Thread.sleep(PAUSE);
+                Thread.sleep(RETRY_DELAY);
             }
         }
     }

@@ -30,7 +30,7 @@ final class OutgoingTransfers {
 
     private final VolumeCopies copies;
     private final VolumeBackups backups;
-    private final Map<Path, Transfer> sendings = new ConcurrentHashMap<>();
+    private final Map<Path, Transfer> transfers = new ConcurrentHashMap<>();
 
     /// What a target asks for.
     record Request(Id<Volume> volume, String transfer, Pass pass) {
@@ -52,29 +52,29 @@ final class OutgoingTransfers {
     /// One move of one volume. A new connection ends the one before, whose other end has given up.
     private static final class Transfer {
         private final VolumeSender sender;
-        private final ReentrantLock turn = new ReentrantLock();
-        private final AtomicReference<Optional<Socket>> latest = new AtomicReference<>(Optional.empty());
+        private final ReentrantLock passLock = new ReentrantLock();
+        private final AtomicReference<Optional<Socket>> latestSocket = new AtomicReference<>(Optional.empty());
 
         Transfer(VolumeSender sender) {
             this.sender = sender;
         }
 
         void send(Pass pass, Socket to) throws IOException, InterruptedException {
-            latest.getAndSet(Optional.of(to)).ifPresent(Acceptor::closeQuietly);
-            try (var _ = HeldLock.lockInterruptibly(turn)) {
+            latestSocket.getAndSet(Optional.of(to)).ifPresent(Acceptor::closeQuietly);
+            try (var _ = HeldLock.lockInterruptibly(passLock)) {
                 sender.send(pass, to);
             }
         }
 
         void close() {
-            latest.get().ifPresent(Acceptor::closeQuietly);
-            turn.lock();
+            latestSocket.get().ifPresent(Acceptor::closeQuietly);
+            passLock.lock();
             try {
                 sender.close();
             } catch (IOException failed) {
                 LOG.log(WARNING, "could not remove the temporary files of a move", failed);
             } finally {
-                turn.unlock();
+                passLock.unlock();
             }
         }
     }
@@ -93,7 +93,7 @@ final class OutgoingTransfers {
                 container ->
                         request.pass() == Pass.LAST || container.plan().origin().owner() instanceof Owner.User);
         boolean hasFailedDisk = copies.findWriteFailure().isPresent();
-        Transfer sending = sendings.computeIfAbsent(
+        Transfer sending = transfers.computeIfAbsent(
                 copies.outgoing(request.volume(), request.transfer()),
                 scratch -> new Transfer(backups.sender(
                         copies.data(name),
@@ -103,15 +103,15 @@ final class OutgoingTransfers {
     }
 
     boolean uses(Path scratch) {
-        return sendings.containsKey(scratch);
+        return transfers.containsKey(scratch);
     }
 
     /// Ends all other moves, without waiting.
     ///
     /// @param desired directories of [VolumeCopies#outgoing]
     void cancelAllExcept(Set<Path> desired) {
-        sendings.forEach((scratch, sending) -> {
-            if (!desired.contains(scratch) && sendings.remove(scratch, sending)) {
+        transfers.forEach((scratch, sending) -> {
+            if (!desired.contains(scratch) && transfers.remove(scratch, sending)) {
                 Thread _ = Thread.ofVirtual().name("volume-sent").start(sending::close);
             }
         });

@@ -37,8 +37,8 @@ final class StandbyJobs {
 
     private final KeeperHost host;
     private final VolumeCopies copies;
-    private final IncomingTransfers receptions;
-    private final Runnable ended;
+    private final IncomingTransfers incomingTransfers;
+    private final Runnable onJobEnded;
     private final Map<String, Run<Goal>> runs = new ConcurrentHashMap<>();
     private final Map<String, Run<Set<TaskImage>>> pulls = new ConcurrentHashMap<>();
 
@@ -66,11 +66,11 @@ final class StandbyJobs {
         }
     }
 
-    StandbyJobs(KeeperHost host, VolumeCopies copies, IncomingTransfers receptions, Runnable ended) {
+    StandbyJobs(KeeperHost host, VolumeCopies copies, IncomingTransfers incomingTransfers, Runnable onJobEnded) {
         this.host = host;
         this.copies = copies;
-        this.receptions = receptions;
-        this.ended = ended;
+        this.incomingTransfers = incomingTransfers;
+        this.onJobEnded = onJobEnded;
     }
 
     /// Why the standby that an order makes the volume is not ready for that; empty if it is, or if there is none.
@@ -117,10 +117,10 @@ final class StandbyJobs {
                     .flatMap(Run::failure);
             Optional<VolumeReports.OrderStatus> result = run.filter(latest -> latest.goal() instanceof Replicate)
                     .flatMap(latest -> latest.job().status());
-            Set<String> whole = keepStandbyRoles(group).findAny().isPresent() ? readCompleteVolumes(id) : Set.of();
+            Set<String> completeVolumes = keepStandbyRoles(group).findAny().isPresent() ? readCompleteVolumes(id) : Set.of();
             for (VolumeOrder order : group) {
-                buildStatuses(order, whole.contains(order.volume().value()), result, pull)
-                        .forEach(news -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), news)));
+                buildStatuses(order, completeVolumes.contains(order.volume().value()), result, pull)
+                        .forEach(status -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), status)));
             }
         });
         return reports;
@@ -181,7 +181,7 @@ final class StandbyJobs {
             return Optional.empty();
         }
         Optional<Run<T>> next = goal.map(desired -> new Run<>(
-                desired, new VolumeJob(id, work.apply(desired), ended), Stopwatch.start(), same.flatMap(Run::failure)));
+                desired, new VolumeJob(id, work.apply(desired), onJobEnded), Stopwatch.start(), same.flatMap(Run::failure)));
         next.ifPresentOrElse(run -> all.put(id, run), () -> all.remove(id));
         return next;
     }
@@ -198,14 +198,14 @@ final class StandbyJobs {
 
     private List<VolumeReports.OrderStatus> buildStatuses(
             VolumeOrder order,
-            boolean isWhole,
+            boolean hasCompleteCopy,
             Optional<VolumeReports.OrderStatus> result,
-            Optional<VolumeReports.Failed> pull) {
-        List<VolumeReports.OrderStatus> news = new ArrayList<>();
+            Optional<VolumeReports.Failed> pullFailure) {
+        List<VolumeReports.OrderStatus> statuses = new ArrayList<>();
         if (order.role() instanceof VolumeOrder.DeleteStandby(String id)
                 && !Files.exists(copies.incoming(order.volume(), id))
                 && !uses(copies.incoming(order.volume(), id))) {
-            news.add(new VolumeReports.NoStandby(id));
+            statuses.add(new VolumeReports.NoStandby(id));
         }
         if (order.role() instanceof VolumeOrder.KeepStandby keep) {
 
@@ -213,19 +213,19 @@ final class StandbyJobs {
                         case VolumeReports.Failed(String id, String reason) ->
                             new VolumeReports.RoundFailed(id, keep.round(), reason, false);
                         case VolumeReports.RoundDone done
-                        when !isWhole ->
+                        when !hasCompleteCopy ->
                             new VolumeReports.RoundFailed(
                                     done.standby(), done.round(), "the round's copy of the volume is missing", false);
                         case VolumeReports.RoundDone done ->
-                            done.withNotice(pull.map(VolumeReports.Failed::why).orElse(""));
+                            done.withNotice(pullFailure.map(VolumeReports.Failed::why).orElse(""));
                         default -> latest;
                     })
-                    .ifPresent(news::add);
-            if (!isWhole) {
-                news.add(new VolumeReports.NoStandby(keep.standby()));
+                    .ifPresent(statuses::add);
+            if (!hasCompleteCopy) {
+                statuses.add(new VolumeReports.NoStandby(keep.standby()));
             }
         }
-        return news;
+        return statuses;
     }
 
     /// Returns the ids of the volumes of which a standby has a whole copy.
@@ -280,7 +280,7 @@ final class StandbyJobs {
             for (Id<Volume> volume : goal.volumes()) {
                 copies.unmarkComplete(copies.incoming(volume, id));
             }
-            try (Socket socket = receptions.connect(
+            try (Socket socket = incomingTransfers.connect(
                     goal.source(), new StandbySources.Request(id, goal.round(), goal.isLast()).serialize())) {
                 standby.receive(goal.round(), volumes, socket);
             } catch (CopyRefusedException refused) {

@@ -56,10 +56,10 @@ final class StandbySources {
     /// What lasts between rounds. A new connection ends the one before, whose other end has given up.
     private static final class ReplicationState {
         private final RoundMemory memory = new RoundMemory();
-        private final ReentrantLock turn = new ReentrantLock();
+        private final ReentrantLock roundLock = new ReentrantLock();
         private final AtomicReference<Optional<OutgoingRound>> latest = new AtomicReference<>(Optional.empty());
         /// The epoch of the sums in each directory that this daemon has filled.
-        private final Map<Path, Long> scratches = new HashMap<>();
+        private final Map<Path, Long> scratchEpochs = new HashMap<>();
 
         private long pausedRound;
         private int pauses;
@@ -89,16 +89,16 @@ final class StandbySources {
 
     /// Ends the rounds that these orders do not allow, without waiting.
     ///
-    /// @param kept the orders of the volumes that are here
-    void updateOrders(List<VolumeOrder> kept) {
-        served = kept.stream()
+    /// @param readyOrders the orders of the volumes that are here
+    void updateOrders(List<VolumeOrder> readyOrders) {
+        served = readyOrders.stream()
                 .flatMap(order -> order.role() instanceof VolumeOrder.Own ownership
                         ? ownership.standby().map(serve -> new ServedVolume(order, serve)).stream()
                         : Stream.<ServedVolume>empty())
                 .toList();
         standbys.forEach((id, standby) -> {
             standby.latest.get().filter(sending -> !sending.isAllowed()).ifPresent(OutgoingRound::cancel);
-            if (!standby.turn.isLocked()
+            if (!standby.roundLock.isLocked()
                     && served.stream()
                             .noneMatch(volume -> id.startsWith(volume.serve().standby()))) {
                 standbys.remove(id);
@@ -111,14 +111,14 @@ final class StandbySources {
         updateOrders(List.of());
         Deadline end = Deadline.after(THAW_TIMEOUT);
         Interrupts.runOrReturn(() -> {
-            while (!end.isOver() && standbys.values().stream().anyMatch(standby -> standby.turn.isLocked())) {
+            while (!end.isOver() && standbys.values().stream().anyMatch(standby -> standby.roundLock.isLocked())) {
                 Thread.sleep(POLL_INTERVAL);
             }
         });
     }
 
     boolean uses(Path scratch) {
-        return served.stream().anyMatch(each -> scratch(each).equals(scratch));
+        return served.stream().anyMatch(volume -> scratch(volume).equals(scratch));
     }
 
     private Path scratch(ServedVolume volume) {
@@ -127,9 +127,9 @@ final class StandbySources {
 
     /// @throws IOException if no order allows the request
     VolumeKeeper.VolumeStream respond(Id<Node> target, Request request) throws IOException, InterruptedException {
-        Predicate<ServedVolume> isRequested = each -> each.serve().standby().equals(request.standby())
-                && each.serve().to().equals(target)
-                && (!request.isLast() || (each.serve().isLast() && each.serve().round() == request.round()));
+        Predicate<ServedVolume> isRequested = volume -> volume.serve().standby().equals(request.standby())
+                && volume.serve().to().equals(target)
+                && (!request.isLast() || (volume.serve().isLast() && volume.serve().round() == request.round()));
         ServedVolume first = awaitOrder(isRequested);
         boolean isRescue = isRescue(first, request);
         VolumeKeeper.VolumeStream response = socket -> {
@@ -138,7 +138,7 @@ final class StandbySources {
                     request.standby() + (isRescue ? RESCUE_KEY_SUFFIX : ""), _ -> new ReplicationState());
             var sending = new OutgoingRound(standby, isRequested, request, socket);
             standby.latest.getAndSet(Optional.of(sending)).ifPresent(OutgoingRound::cancel);
-            try (var _ = HeldLock.lockInterruptibly(standby.turn)) {
+            try (var _ = HeldLock.lockInterruptibly(standby.roundLock)) {
                 sending.run();
             } finally {
                 standby.latest.updateAndGet(latest -> latest.filter(other -> !other.equals(sending)));
@@ -168,7 +168,7 @@ final class StandbySources {
         private final Predicate<ServedVolume> isRequested;
         private final long round;
         private final Request request;
-        private final List<Path> offDisk = new CopyOnWriteArrayList<>();
+        private final List<Path> offDiskScratches = new CopyOnWriteArrayList<>();
         private final Socket socket;
         private final MemoryAccount.Claim memory = MemoryAccount.claim("a standby round");
 
@@ -187,7 +187,7 @@ final class StandbySources {
                 hasSucceeded = true;
             } finally {
                 standby.memory.recordRound(memory, hasSucceeded);
-                for (Path scratch : offDisk) {
+                for (Path scratch : offDiskScratches) {
                     FileTrees.delete(scratch);
                 }
             }
@@ -216,8 +216,8 @@ final class StandbySources {
             return volumes.stream()
                     .allMatch(order -> served.stream()
                             .filter(isRequested.and(test))
-                            .anyMatch(each -> each.order().volume().equals(order.volume())
-                                    && each.order().epoch() == order.epoch()));
+                            .anyMatch(candidate -> candidate.order().volume().equals(order.volume())
+                                    && candidate.order().epoch() == order.epoch()));
         }
 
         /// Closing may wait for a writer.
@@ -228,7 +228,7 @@ final class StandbySources {
         @Override
         public RoundSender.VolumePaths find(String volume) throws IOException, InterruptedException {
             ServedVolume found =
-                    awaitOrder(isRequested.and(each -> each.order().volume().value().equals(volume)));
+                    awaitOrder(isRequested.and(candidate -> candidate.order().volume().value().equals(volume)));
             String name = found.order().name();
             boolean isRescue = isRescue(found, request);
             if (request.isLast()) {
@@ -240,11 +240,11 @@ final class StandbySources {
             Path scratch = isRescue ? copies.offDisk(scratch(found)) : scratch(found);
             if (isRescue) {
                 FileTrees.delete(scratch);
-                offDisk.add(scratch);
-            } else if (standby.scratches.getOrDefault(scratch, 0L)
+                offDiskScratches.add(scratch);
+            } else if (standby.scratchEpochs.getOrDefault(scratch, 0L)
                     != found.order().epoch()) {
                 Subvolumes.delete(scratch);
-                standby.scratches.put(scratch, found.order().epoch());
+                standby.scratchEpochs.put(scratch, found.order().epoch());
             }
             volumes.add(found.order());
             return new RoundSender.VolumePaths(copies.data(found.order().name()), scratch);
@@ -252,7 +252,7 @@ final class StandbySources {
 
         @Override
         public void awaitPausePermission() throws InterruptedException {
-            while (round == 0 || !areAllVolumesServed(each -> each.serve().round() == round)) {
+            while (round == 0 || !areAllVolumesServed(volume -> volume.serve().round() == round)) {
                 Thread.sleep(POLL_INTERVAL);
             }
         }

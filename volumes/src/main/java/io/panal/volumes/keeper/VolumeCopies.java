@@ -41,15 +41,15 @@ import java.util.function.Predicate;
 public final class VolumeCopies {
     private static final System.Logger LOG = System.getLogger(VolumeCopies.class.getName());
     private static final Duration RETENTION = Duration.ofDays(1);
-    static final DateTimeFormatter STAMP =
+    static final DateTimeFormatter NAME_TIMESTAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
-    private static final String EXPIRY = "expiry";
-    private static final String WHOLE = "whole";
+    private static final String EXPIRY_FILE = "expiry";
+    private static final String COMPLETE_MARKER = "whole";
     /// Has the last round of each standby, whose copies are in `.incoming`.
-    private static final String STANDBYS = ".standbys";
+    private static final String STANDBYS_DIRECTORY = ".standbys";
 
     /// Has the inode of a volume's directory, from when that was seen with files.
-    private static final String FILLED = "filled";
+    private static final String FILLED_MARKER = "filled";
 
     private final Volumes volumes;
     private final KeeperHost host;
@@ -106,7 +106,7 @@ public final class VolumeCopies {
     }
 
     StandbyCopy standby(String id) {
-        return new StandbyCopy(volumes.root().resolve(STANDBYS).resolve(id), volume -> incoming(new Id<>(volume), id));
+        return new StandbyCopy(volumes.root().resolve(STANDBYS_DIRECTORY).resolve(id), volume -> incoming(new Id<>(volume), id));
     }
 
     /// The room for standbys.
@@ -175,7 +175,7 @@ public final class VolumeCopies {
     /// Notes that a volume has files. Later, only its containers may have deleted the last of them: otherwise its disk
     /// is not mounted, or somebody has made a mistake.
     private boolean hasVanished(String name, Volume.Content content) throws IOException {
-        DurableFile mark = file(name, FILLED);
+        DurableFile mark = file(name, FILLED_MARKER);
         byte[] inode =
                 String.valueOf(Files.getAttribute(data(name), "unix:ino")).getBytes(StandardCharsets.UTF_8);
         Optional<Boolean> isSame = mark.read().map(seen -> Arrays.equals(seen, inode));
@@ -246,8 +246,8 @@ public final class VolumeCopies {
 
     void claim(VolumeOrder order) throws IOException {
         host.create(order.name(), order.labels());
-        file(order.name(), EXPIRY).remove();
-        file(order.name(), FILLED).remove();
+        file(order.name(), EXPIRY_FILE).remove();
+        file(order.name(), FILLED_MARKER).remove();
         new DurableFile(Volumes.claimMark(data(order.name()))).save(serializeClaim(order));
     }
 
@@ -257,24 +257,24 @@ public final class VolumeCopies {
 
     /// The copy of a transfer is verified and on the disk.
     void markComplete(Path incoming) throws IOException {
-        new DurableFile(incoming.resolve(WHOLE)).write(new byte[0]);
+        new DurableFile(incoming.resolve(COMPLETE_MARKER)).write(new byte[0]);
     }
 
     void unmarkComplete(Path incoming) throws IOException {
-        new DurableFile(incoming.resolve(WHOLE)).remove();
+        new DurableFile(incoming.resolve(COMPLETE_MARKER)).remove();
     }
 
     /// What a crash leaves of it does not count as a copy.
-    void discard(Path left) throws IOException {
-        if (Files.isDirectory(left)) {
-            unmarkComplete(left);
-            StandbyCopy.unmark(left);
+    void discard(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
+            unmarkComplete(directory);
+            StandbyCopy.unmark(directory);
         }
-        Subvolumes.delete(left);
+        Subvolumes.delete(directory);
     }
 
     boolean isComplete(Path incoming) {
-        return Files.exists(incoming.resolve(WHOLE));
+        return Files.exists(incoming.resolve(COMPLETE_MARKER));
     }
 
     void install(VolumeOrder order, String transfer) throws IOException {
@@ -295,24 +295,24 @@ public final class VolumeCopies {
     /// Waits for containers that are just starting.
     ///
     /// @throws IOException if a container that passes the test runs with the volume
-    void requireNoRunningContainer(String name, Predicate<Container> counts) throws IOException {
-        requireNoRunningContainer(host, name, counts);
+    void requireNoRunningContainer(String name, Predicate<Container> filter) throws IOException {
+        requireNoRunningContainer(host, name, filter);
     }
 
-    static void requireNoRunningContainer(KeeperHost host, String name, Predicate<Container> counts) throws IOException {
-        for (Container seen : containersMounting(host, name)) {
-            if (counts.test(seen) && isRunning(host, seen)) {
+    static void requireNoRunningContainer(KeeperHost host, String name, Predicate<Container> filter) throws IOException {
+        for (Container container : containersMounting(host, name)) {
+            if (filter.test(container) && isRunning(host, container)) {
                 throw new IOException("container %s runs with volume %s on its node: stop it"
-                        .formatted(seen.plan().name(), name));
+                        .formatted(container.plan().name(), name));
             }
         }
     }
 
-    private static boolean isRunning(KeeperHost host, Container seen) throws IOException {
+    private static boolean isRunning(KeeperHost host, Container container) throws IOException {
         try {
-            return host.awaitPendingStart(seen.id()).state().isRunning();
+            return host.awaitPendingStart(container.id()).state().isRunning();
         } catch (ContainersException failed) {
-            if (host.containers().find(seen.id()).isEmpty()) {
+            if (host.containers().find(container.id()).isEmpty()) {
                 return false;
             }
             throw failed;
@@ -346,12 +346,12 @@ public final class VolumeCopies {
             return;
         }
         Instant now = Instant.now();
-        String next = "%s.%s-%s".formatted(name, isMoved ? "moved" : "replaced", STAMP.format(now));
+        String next = "%s.%s-%s".formatted(name, isMoved ? "moved" : "replaced", NAME_TIMESTAMP.format(now));
         while (Files.exists(volumes.root().resolve(next))) {
             next += "x";
         }
         if (isMoved) {
-            file(name, EXPIRY).save(Codec.JSON.write(new Expiry(next, now.plus(RETENTION))));
+            file(name, EXPIRY_FILE).save(Codec.JSON.write(new Expiry(next, now.plus(RETENTION))));
         }
         volumes.rename(name, next);
         thaw(next);
@@ -382,7 +382,7 @@ public final class VolumeCopies {
 
     /// Deletes a volume that was moved away more than a day ago, unless somebody has put it to use.
     void deleteIfExpired(String name) throws IOException {
-        Optional<Expiry> expiry = file(name, EXPIRY).load().map(bytes -> Codec.JSON.read(bytes, Expiry.class));
+        Optional<Expiry> expiry = file(name, EXPIRY_FILE).load().map(bytes -> Codec.JSON.read(bytes, Expiry.class));
         if (expiry.filter(due -> due.name().equals(name) && due.at().isBefore(Instant.now()))
                         .isPresent()
                 && containersMounting(name).isEmpty()) {
@@ -399,16 +399,16 @@ public final class VolumeCopies {
     void deleteLeftovers(Predicate<Path> isNeeded) throws IOException {
         for (String kind : List.of(".incoming", ".outgoing", ".removed")) {
             for (String name : names(volumes.root().resolve(kind))) {
-                Path left = volumes.root().resolve(kind).resolve(name);
-                boolean isKept = (kind.equals(".removed") || isComplete(left) || StandbyCopy.isStandbyDirectory(left)) && isRecent(left);
-                if (!isKept && !isNeeded.test(left)) {
-                    discard(left);
+                Path leftover = volumes.root().resolve(kind).resolve(name);
+                boolean isKept = (kind.equals(".removed") || isComplete(leftover) || StandbyCopy.isStandbyDirectory(leftover)) && isRecent(leftover);
+                if (!isKept && !isNeeded.test(leftover)) {
+                    discard(leftover);
                 }
             }
         }
         List<String> incoming = names(volumes.root().resolve(".incoming"));
-        for (String id : names(volumes.root().resolve(STANDBYS))) {
-            Path state = volumes.root().resolve(STANDBYS).resolve(id);
+        for (String id : names(volumes.root().resolve(STANDBYS_DIRECTORY))) {
+            Path state = volumes.root().resolve(STANDBYS_DIRECTORY).resolve(id);
             if (!isRecent(state) && incoming.stream().noneMatch(name -> name.endsWith("-" + id))) {
                 Files.delete(state);
             }

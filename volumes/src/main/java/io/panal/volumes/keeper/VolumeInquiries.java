@@ -26,7 +26,7 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, VolumeCarrier
     public static final String KIND = "volumes";
 
     /// The newest backups that fit into one message.
-    private static final int MOST = 2000;
+    private static final int BACKUPS_MAX = 2000;
 
     /// What a manager asks.
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
@@ -77,7 +77,7 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, VolumeCarrier
                 case Snapshots snapshots -> {
                     List<Backup> all = snapshots.read(setup);
                     yield new Response(
-                            all.subList(Math.max(0, all.size() - MOST), all.size()), List.of(), "", Optional.empty());
+                            all.subList(Math.max(0, all.size() - BACKUPS_MAX), all.size()), List.of(), "", Optional.empty());
                 }
                 case Copies(String volume) -> new Response(List.of(), copies(volume), "", Optional.empty());
                 case OfDocker(var carry) -> new Response(List.of(), List.of(), "", Optional.of(carrier.respond(carry)));
@@ -100,7 +100,7 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, VolumeCarrier
                         isAside ? aside.group(1) : "",
                         FileTrees.sizeBytes(data),
                         FileTrees.modifiedAt(data),
-                        isAside ? VolumeCopies.STAMP.parse(aside.group(2), Instant::from) : Instant.EPOCH));
+                        isAside ? VolumeCopies.NAME_TIMESTAMP.parse(aside.group(2), Instant::from) : Instant.EPOCH));
             }
         }
         return copies;

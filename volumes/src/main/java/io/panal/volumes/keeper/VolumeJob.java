@@ -12,7 +12,7 @@ final class VolumeJob {
     private static final System.Logger LOG = System.getLogger(VolumeJob.class.getName());
 
     private final Thread thread;
-    private volatile Optional<VolumeReports.OrderStatus> news = Optional.empty();
+    private volatile Optional<VolumeReports.OrderStatus> status = Optional.empty();
 
     /// The work itself.
     interface Operation {
@@ -24,24 +24,24 @@ final class VolumeJob {
     /// Starts the work.
     ///
     /// @param id the id of the transfer or backup
-    /// @param ended called after the last news
-    VolumeJob(String id, Operation work, Runnable ended) {
+    /// @param onEnded called after the last news
+    VolumeJob(String id, Operation work, Runnable onEnded) {
         thread = Thread.ofVirtual().name("volume-" + id).start(() -> {
             try {
-                news = Optional.of(work.run(latest -> news = Optional.of(latest)));
+                status = Optional.of(work.run(latest -> status = Optional.of(latest)));
             } catch (IOException | RuntimeException failed) {
                 String reason = failed instanceof IOException ? String.valueOf(failed.getMessage()) : failed.toString();
                 LOG.log(WARNING, () -> "work on a volume failed id=%s reason=%s".formatted(id, reason));
-                news = Optional.of(new VolumeReports.Failed(id, reason));
+                status = Optional.of(new VolumeReports.Failed(id, reason));
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
-            ended.run();
+            onEnded.run();
         });
     }
 
     Optional<VolumeReports.OrderStatus> status() {
-        return news;
+        return status;
     }
 
     boolean isRunning() {

@@ -47,8 +47,8 @@ import java.util.stream.Stream;
 /// One thread goes through all orders in each round. Copies and backups run beside it, and end when their orders do.
 public final class VolumeKeeper implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(VolumeKeeper.class.getName());
-    private static final Duration BUSY_PAUSE = Duration.ofSeconds(1);
-    private static final Duration IDLE_PAUSE = Duration.ofSeconds(10);
+    private static final Duration BUSY_POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration IDLE_POLL_INTERVAL = Duration.ofSeconds(10);
 
     /// A node with many volumes pauses after each round, or constant news would keep one CPU busy with rounds.
     private static final Duration PAUSE_PER_ORDER = Duration.ofMillis(2);
@@ -65,15 +65,15 @@ public final class VolumeKeeper implements AutoCloseable {
     private static final int STEPS_MAX = 4;
 
     /// A move copies so many volumes at once. Each copy has threads and buffers, and a group may have hundreds.
-    private static final int JOBS_OF_TRANSFER_MAX = 8;
+    private static final int JOBS_PER_TRANSFER_MAX = 8;
 
     private static final long FREE_STEP_BYTES = 16 << 20;
 
     private final KeeperHost host;
     private final VolumeCarrier carrier;
     private final VolumeCopies copies;
-    private final IncomingTransfers receptions;
-    private final OutgoingTransfers senders;
+    private final IncomingTransfers incomingTransfers;
+    private final OutgoingTransfers outgoingTransfers;
     private final VolumeUpkeep upkeep;
     private final BackupJobs backups;
     private final StandbyJobs standbys;
@@ -81,8 +81,8 @@ public final class VolumeKeeper implements AutoCloseable {
     private final VolumeDisks disks = new VolumeDisks();
     private final Semaphore wakeUps = new Semaphore(0);
     private final Map<JobKey, VolumeJob> jobs = new ConcurrentHashMap<>();
-    private final AtomicLong begun = new AtomicLong();
-    private final AtomicBoolean isUntold = new AtomicBoolean();
+    private final AtomicLong startedCycles = new AtomicLong();
+    private final AtomicBoolean needsFullReport = new AtomicBoolean();
     private volatile Optional<List<VolumeOrder>> orders = Optional.empty();
     private volatile Optional<Thread> thread = Optional.empty();
     private Optional<Long> freeBytes = Optional.empty();
@@ -108,16 +108,16 @@ public final class VolumeKeeper implements AutoCloseable {
     private record CycleResult(long number, List<VolumeOrder> orders, Map<String, VolumeReports.OrderStatus> owned) {}
 
     /// @param node this one
-    public VolumeKeeper(KeeperHost host, VolumeBackups saving, Id<Node> node, BackupTrials trials, VolumeCarrier carrier) {
+    public VolumeKeeper(KeeperHost host, VolumeBackups volumeBackups, Id<Node> node, BackupTrials trials, VolumeCarrier carrier) {
         this.carrier = carrier;
         this.host = host;
         this.copies = new VolumeCopies(host, node);
-        VolumeRestores restores = saving.restores(trials);
-        this.receptions = new IncomingTransfers(host, copies, restores);
-        this.senders = new OutgoingTransfers(copies, saving);
-        this.backups = new BackupJobs(copies, saving, restores, this::wakeUp);
-        this.standbys = new StandbyJobs(host, copies, receptions, this::wakeUp);
-        this.sources = new StandbySources(copies, saving);
+        VolumeRestores restores = volumeBackups.restores(trials);
+        this.incomingTransfers = new IncomingTransfers(host, copies, restores);
+        this.outgoingTransfers = new OutgoingTransfers(copies, volumeBackups);
+        this.backups = new BackupJobs(copies, volumeBackups, restores, this::wakeUp);
+        this.standbys = new StandbyJobs(host, copies, incomingTransfers, this::wakeUp);
+        this.sources = new StandbySources(copies, volumeBackups);
         this.upkeep = new VolumeUpkeep(copies, this::isNeeded, this::wakeUp);
     }
 
@@ -131,7 +131,7 @@ public final class VolumeKeeper implements AutoCloseable {
 
     /// The leader of a new session needs all reports again.
     public void onSessionOpened() {
-        isUntold.set(true);
+        needsFullReport.set(true);
         wakeUp();
     }
 
@@ -198,7 +198,7 @@ public final class VolumeKeeper implements AutoCloseable {
 
     /// The first round that begins after this call and meets the condition; at the deadline, the last one.
     private synchronized CycleResult awaitCycle(Predicate<CycleResult> condition, Deadline end) throws InterruptedException {
-        long seen = begun.get();
+        long seen = startedCycles.get();
         wakeUp();
         while ((latest.number() <= seen || !condition.test(latest)) && !end.isOver()) {
             wait(Math.max(1, end.remaining().toMillis()));
@@ -239,7 +239,7 @@ public final class VolumeKeeper implements AutoCloseable {
         }
         String name = found.get().name();
         return MemoryOwner.ofVolume(name)
-                .call(() -> senders.respond(found.get(), request))
+                .call(() -> outgoingTransfers.respond(found.get(), request))
                 .chargedTo(name);
     }
 
@@ -248,28 +248,28 @@ public final class VolumeKeeper implements AutoCloseable {
     }
 
     private void run(Consumer<VolumeReports> leader) {
-        Optional<VolumeReports> told = Optional.empty();
-        List<List<Object>> followed = List.of();
-        Duration pause = IDLE_PAUSE;
+        Optional<VolumeReports> lastReports = Optional.empty();
+        List<List<Object>> lastUpkeepKeys = List.of();
+        Duration pause = IDLE_POLL_INTERVAL;
         try {
             while (true) {
-                awaitNextCycle(pause, told.map(VolumeReports::inDocker).orElse(List.of()));
+                awaitNextCycle(pause, lastReports.map(VolumeReports::inDocker).orElse(List.of()));
                 int _ = wakeUps.drainPermits();
-                long number = begun.incrementAndGet();
+                long number = startedCycles.incrementAndGet();
                 if (orders.isEmpty()) {
                     continue;
                 }
-                List<VolumeOrder> present = orders.get();
-                VolumeReports reports = carrier.runExclusively(() -> runCycle(number, present));
-                if (isUntold.getAndSet(false) || !told.equals(Optional.of(reports))) {
+                List<VolumeOrder> currentOrders = orders.get();
+                VolumeReports reports = carrier.runExclusively(() -> runCycle(number, currentOrders));
+                if (needsFullReport.getAndSet(false) || !lastReports.equals(Optional.of(reports))) {
                     leader.accept(reports);
-                    told = Optional.of(reports);
+                    lastReports = Optional.of(reports);
                 }
-                List<List<Object>> lasting =
-                        present.stream().map(VolumeKeeper::upkeepKey).toList();
-                if (!lasting.equals(followed)) {
-                    followed = lasting;
-                    upkeep.updateVolumes(present.stream()
+                List<List<Object>> upkeepKeys =
+                        currentOrders.stream().map(VolumeKeeper::upkeepKey).toList();
+                if (!upkeepKeys.equals(lastUpkeepKeys)) {
+                    lastUpkeepKeys = upkeepKeys;
+                    upkeep.updateVolumes(currentOrders.stream()
                             .filter(order -> order.role() instanceof VolumeOrder.Own)
                             .map(VolumeOrder::name)
                             .toList());
@@ -280,9 +280,9 @@ public final class VolumeKeeper implements AutoCloseable {
                         || disks.isBusy()
                         || reports.reports().stream()
                                 .anyMatch(report -> report.news() instanceof VolumeReports.Waiting);
-                pause = isBusy ? BUSY_PAUSE : IDLE_PAUSE;
+                pause = isBusy ? BUSY_POLL_INTERVAL : IDLE_POLL_INTERVAL;
                 Thread.sleep(
-                        PAUSE_PER_ORDER.multipliedBy(Math.clamp(present.size() - UNPACED_ORDERS, 0, PACED_ORDERS_MAX)));
+                        PAUSE_PER_ORDER.multipliedBy(Math.clamp(currentOrders.size() - UNPACED_ORDERS, 0, PACED_ORDERS_MAX)));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -292,7 +292,7 @@ public final class VolumeKeeper implements AutoCloseable {
     /// Docker does not say when its volumes change, so a server that has it is looked at more often.
     private void awaitNextCycle(Duration pause, List<String> inDocker) throws InterruptedException {
         Deadline end = Deadline.after(pause);
-        Duration step = carrier.hasDocker() ? BUSY_PAUSE : pause;
+        Duration step = carrier.hasDocker() ? BUSY_POLL_INTERVAL : pause;
         boolean isDue = false;
         while (!isDue) {
             isDue = wakeUps.tryAcquire(step.toMillis(), TimeUnit.MILLISECONDS)
@@ -324,32 +324,32 @@ public final class VolumeKeeper implements AutoCloseable {
         return List.of(order.volume(), order.epoch(), order.labels(), role);
     }
 
-    private VolumeReports runCycle(long number, List<VolumeOrder> present) {
-        Map<JobKey, VolumeJob.Operation> works = new LinkedHashMap<>();
+    private VolumeReports runCycle(long number, List<VolumeOrder> currentOrders) {
+        Map<JobKey, VolumeJob.Operation> desiredJobs = new LinkedHashMap<>();
         Map<String, VolumeReports.OrderStatus> owned = new TreeMap<>();
         List<VolumeReports.Report> reports = new ArrayList<>();
-        for (VolumeOrder order : present) {
+        for (VolumeOrder order : currentOrders) {
             Optional<Volume.DiskFault> diskFault = findDiskFault(order);
-            Optional<VolumeReports.OrderStatus> news = applyOrder(order, diskFault);
+            Optional<VolumeReports.OrderStatus> volumeStatus = applyOrder(order, diskFault);
             if (order.role() instanceof VolumeOrder.Own) {
-                news.ifPresent(latest -> owned.put(order.name(), latest));
+                volumeStatus.ifPresent(latest -> owned.put(order.name(), latest));
             }
-            Optional<JobKey> work = planJob(order, works);
-            Stream.concat(work.map(jobs::get).flatMap(VolumeJob::status).stream(), news.stream())
-                    .forEach(each ->
-                            reports.add(new VolumeReports.Report(order.volume(), order.epoch(), each, diskFault)));
+            Optional<JobKey> jobKey = planJob(order, desiredJobs);
+            Stream.concat(jobKey.map(jobs::get).flatMap(VolumeJob::status).stream(), volumeStatus.stream())
+                    .forEach(status ->
+                            reports.add(new VolumeReports.Report(order.volume(), order.epoch(), status, diskFault)));
         }
-        sources.updateOrders(present.stream()
+        sources.updateOrders(currentOrders.stream()
                 .filter(order -> owned.get(order.name()) instanceof VolumeReports.Kept)
                 .toList());
-        publishCycle(new CycleResult(number, present, owned));
-        reconcileJobs(works);
-        reports.addAll(standbys.reconcile(present));
-        reports.addAll(backups.reconcile(present, order -> owned.get(order.name()) instanceof VolumeReports.Kept));
-        senders.cancelAllExcept(present.stream()
+        publishCycle(new CycleResult(number, currentOrders, owned));
+        reconcileJobs(desiredJobs);
+        reports.addAll(standbys.reconcile(currentOrders));
+        reports.addAll(backups.reconcile(currentOrders, order -> owned.get(order.name()) instanceof VolumeReports.Kept));
+        outgoingTransfers.cancelAllExcept(currentOrders.stream()
                 .flatMap(order -> sendOrderOf(order).map(send -> copies.outgoing(order.volume(), send.transfer())).stream())
                 .collect(Collectors.toSet()));
-        Map<String, Volume.Content> unclaimed = findUnclaimed(present, reports::add);
+        Map<String, Volume.Content> unclaimed = findUnclaimed(currentOrders, reports::add);
         return new VolumeReports(
                 reports.stream().limit(VolumeReports.REPORTS_MAX).toList(), unclaimed, freeBytes(), volumesStillInDocker());
     }
@@ -359,7 +359,7 @@ public final class VolumeKeeper implements AutoCloseable {
         try {
             long bytes = copies.freeBytes();
             freeBytes = freeBytes
-                    .filter(told -> Math.abs(bytes - told) <= Math.max(told / 8, FREE_STEP_BYTES))
+                    .filter(reported -> Math.abs(bytes - reported) <= Math.max(reported / 8, FREE_STEP_BYTES))
                     .or(() -> Optional.of(bytes));
         } catch (IOException _) {
             freeBytes = Optional.empty();
@@ -425,45 +425,45 @@ public final class VolumeKeeper implements AutoCloseable {
                 && (step == VolumeCustody.Step.FREEZE || step == VolumeCustody.Step.THAW);
     }
 
-    /// Adds the long work that an order asks for to `works`.
-    private Optional<JobKey> planJob(VolumeOrder order, Map<JobKey, VolumeJob.Operation> works) {
+    /// Adds the long work that an order asks for to `desiredJobs`.
+    private Optional<JobKey> planJob(VolumeOrder order, Map<JobKey, VolumeJob.Operation> desiredJobs) {
         if (order.role() instanceof VolumeOrder.Receive receive && receive.phase() != Volume.Phase.STOPPING) {
-            var work = new JobKey(order.volume(), receive.transfer(), receive.phase());
-            works.put(
-                    work,
-                    news -> MemoryOwner.ofVolume(order.name()).call(() -> receptions.receive(order, receive, news)));
-            return Optional.of(work);
+            var key = new JobKey(order.volume(), receive.transfer(), receive.phase());
+            desiredJobs.put(
+                    key,
+                    progress -> MemoryOwner.ofVolume(order.name()).call(() -> incomingTransfers.receive(order, receive, progress)));
+            return Optional.of(key);
         }
         return sendOrderOf(order).filter(VolumeOrder.Send::isFailback).map(send -> {
-            var work = new JobKey(
+            var key = new JobKey(
                     order.volume(), send.transfer(), send.isLast() ? Volume.Phase.FINISHING : Volume.Phase.COPYING);
-            works.put(
-                    work,
+            desiredJobs.put(
+                    key,
                     _ -> copies.isUnwritten(order, send.isLast())
-                            ? new VolumeReports.Copied(work.id(), work.phase(), new Volume.Progress(0, 0, true))
-                            : new VolumeReports.Failed(work.id(), "the volume was written to"));
-            return work;
+                            ? new VolumeReports.Copied(key.id(), key.phase(), new Volume.Progress(0, 0, true))
+                            : new VolumeReports.Failed(key.id(), "the volume was written to"));
+            return key;
         });
     }
 
     /// Work on a volume begins only after the work before it has ended.
-    private void reconcileJobs(Map<JobKey, VolumeJob.Operation> works) {
-        jobs.forEach((work, job) -> {
-            if (!works.containsKey(work)) {
+    private void reconcileJobs(Map<JobKey, VolumeJob.Operation> desiredJobs) {
+        jobs.forEach((key, job) -> {
+            if (!desiredJobs.containsKey(key)) {
                 job.cancel();
             }
         });
         jobs.entrySet()
-                .removeIf(each ->
-                        !works.containsKey(each.getKey()) && !each.getValue().isRunning());
+                .removeIf(entry ->
+                        !desiredJobs.containsKey(entry.getKey()) && !entry.getValue().isRunning());
         Map<String, Integer> running = new HashMap<>();
-        jobs.forEach((work, job) -> running.merge(work.id(), job.isRunning() ? 1 : 0, Integer::sum));
-        works.forEach((work, body) -> {
-            if (!jobs.containsKey(work)
-                    && running.getOrDefault(work.id(), 0) < JOBS_OF_TRANSFER_MAX
-                    && jobs.keySet().stream().noneMatch(other -> other.volume().equals(work.volume()))) {
-                jobs.put(work, new VolumeJob(work.id(), body, this::wakeUp));
-                running.merge(work.id(), 1, Integer::sum);
+        jobs.forEach((key, job) -> running.merge(key.id(), job.isRunning() ? 1 : 0, Integer::sum));
+        desiredJobs.forEach((key, body) -> {
+            if (!jobs.containsKey(key)
+                    && running.getOrDefault(key.id(), 0) < JOBS_PER_TRANSFER_MAX
+                    && jobs.keySet().stream().noneMatch(other -> other.volume().equals(key.volume()))) {
+                jobs.put(key, new VolumeJob(key.id(), body, this::wakeUp));
+                running.merge(key.id(), 1, Integer::sum);
             }
         });
     }
@@ -506,19 +506,19 @@ public final class VolumeKeeper implements AutoCloseable {
         }
     }
 
-    private boolean isNeeded(Path left) {
+    private boolean isNeeded(Path directory) {
         if (orders.isEmpty()) {
 return true;
 }
-boolean isUsedByTransfer = senders.uses(left) || sources.uses(left) || standbys.uses(left);
-boolean isUsedByJob = jobs.keySet().stream().anyMatch(work -> copies.incoming(work.volume(), work.id()).equals(left));
+boolean isUsedByTransfer = outgoingTransfers.uses(directory) || sources.uses(directory) || standbys.uses(directory);
+boolean isUsedByJob = jobs.keySet().stream().anyMatch(work -> copies.incoming(work.volume(), work.id()).equals(directory));
 return isUsedByTransfer || isUsedByJob || orders.get().stream().anyMatch(order -> switch (order.role()) {
                     case VolumeOrder.Own ownership ->
-                        copies.incoming(order.volume(), ownership.arrival()).equals(left);
+                        copies.incoming(order.volume(), ownership.arrival()).equals(directory);
                     case VolumeOrder.Receive receive ->
-                        copies.incoming(order.volume(), receive.transfer()).equals(left);
+                        copies.incoming(order.volume(), receive.transfer()).equals(directory);
                     case VolumeOrder.KeepStandby keep ->
-                        copies.incoming(order.volume(), keep.standby()).equals(left);
+                        copies.incoming(order.volume(), keep.standby()).equals(directory);
                     case VolumeOrder.Hold _, VolumeOrder.Release _, VolumeOrder.DeleteStandby _ -> false;
                 });
     }
@@ -568,6 +568,6 @@ return isUsedByTransfer || isUsedByJob || orders.get().stream().anyMatch(order -
         backups.cancel();
         standbys.cancel();
         sources.close();
-        senders.cancelAllExcept(Set.of());
+        outgoingTransfers.cancelAllExcept(Set.of());
     }
 }

@@ -25,7 +25,7 @@ final class VolumeUpkeep {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
     /// Measuring takes at most this part of the time.
-    private static final int SHARE = 100;
+    private static final int PAUSE_FACTOR = 100;
 
     private final VolumeCopies copies;
     private final Map<String, Long> sizes = new ConcurrentHashMap<>();
@@ -34,10 +34,10 @@ final class VolumeUpkeep {
     private volatile List<String> pinned = List.of();
 
     /// @param isNeeded see [VolumeCopies#deleteLeftovers]
-    /// @param measured called when a size has changed
-    VolumeUpkeep(VolumeCopies copies, Predicate<Path> isNeeded, Runnable measured) {
+    /// @param onSizeChanged called when a size has changed
+    VolumeUpkeep(VolumeCopies copies, Predicate<Path> isNeeded, Runnable onSizeChanged) {
         this.copies = copies;
-        this.thread = LastingThreads.virtual("volume-upkeep").start(() -> run(isNeeded, measured));
+        this.thread = LastingThreads.virtual("volume-upkeep").start(() -> run(isNeeded, onSizeChanged));
     }
 
     /// @return negative if it was not measured yet
@@ -51,7 +51,7 @@ final class VolumeUpkeep {
         wakeUps.release();
     }
 
-    private void run(Predicate<Path> isNeeded, Runnable measured) {
+    private void run(Predicate<Path> isNeeded, Runnable onSizeChanged) {
         Duration pause = SHORTEST_PAUSE;
         try {
             while (true) {
@@ -61,10 +61,10 @@ final class VolumeUpkeep {
                     Thread.sleep(SHORTEST_PAUSE);
                     int _ = wakeUps.drainPermits();
                 }
-                Duration took = measureAndCleanUp(isNeeded, measured);
+                Duration took = measureAndCleanUp(isNeeded, onSizeChanged);
                 Duration next =
                         isRequested ? SHORTEST_PAUSE : Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
-                pause = Collections.max(List.of(next, took.multipliedBy(SHARE)));
+                pause = Collections.max(List.of(next, took.multipliedBy(PAUSE_FACTOR)));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -72,7 +72,7 @@ final class VolumeUpkeep {
     }
 
     /// @return how long measuring took
-    private Duration measureAndCleanUp(Predicate<Path> isNeeded, Runnable measured) {
+    private Duration measureAndCleanUp(Predicate<Path> isNeeded, Runnable onSizeChanged) {
         Stopwatch begin = Stopwatch.start();
         List<String> names = pinned;
         sizes.keySet().retainAll(names);
@@ -82,7 +82,7 @@ final class VolumeUpkeep {
                 // Each change is an entry of the log.
                 if (Math.abs(bytes - sizeBytes(name)) > sizeBytes(name) / 100) {
                     sizes.put(name, bytes);
-                    measured.run();
+                    onSizeChanged.run();
                 }
             });
         }

@@ -24,7 +24,7 @@ record Attributes(
         Device device,
         String link,
         Map<String, byte[]> extended) {
-    private static final int LONGEST_LINK = 4096;
+    private static final int LINK_BYTES_MAX = 4096;
 
     record Device(int major, int minor) {}
 
@@ -37,7 +37,7 @@ record Attributes(
                 facts.isRegular() ? facts.sizeBytes() : 0,
                 file.inode().modifiedNanos(),
                 new Device(facts.major(), facts.minor()),
-                FileEntry.kindOf(file) == FileEntry.LINK ? new String(file.readLink(), ISO_8859_1) : "",
+                FileEntry.kindOf(file) == FileEntry.SYMLINK ? new String(file.readLink(), ISO_8859_1) : "",
                 retainCopyable(ExtendedAttributes.of(file)));
     }
 
@@ -47,12 +47,12 @@ record Attributes(
     }
 
     int kind() {
-        return mode & FileEntry.KIND;
+        return mode & FileEntry.FILE_TYPE_MASK;
     }
 
     long extendedBytes() {
         return extended.entrySet().stream()
-                .mapToLong(each -> VolumeTree.LINKED_BYTES + (long) each.getKey().length() + each.getValue().length)
+                .mapToLong(attribute -> VolumeTree.INODE_ENTRY_BYTES + (long) attribute.getKey().length() + attribute.getValue().length)
                 .sum();
     }
 
@@ -74,10 +74,10 @@ record Attributes(
         for (String name : retainCopyable(ExtendedAttributes.of(file)).keySet()) {
             ExtendedAttributes.remove(file, name);
         }
-        for (var each : extended.entrySet()) {
-            ExtendedAttributes.set(file, each.getKey(), each.getValue());
+        for (var attribute : extended.entrySet()) {
+            ExtendedAttributes.set(file, attribute.getKey(), attribute.getValue());
         }
-        if (FileEntry.kindOf(file) != FileEntry.LINK) {
+        if (FileEntry.kindOf(file) != FileEntry.SYMLINK) {
             file.setPermissions(mode);
         }
         file.setModified(modifiedNanos);
@@ -103,15 +103,15 @@ record Attributes(
                 in.readLong(),
                 in.readLong(),
                 new Device(in.readInt(), in.readInt()),
-                new String(TransferConnection.readBytes(in, LONGEST_LINK), ISO_8859_1),
+                new String(TransferConnection.readBytes(in, LINK_BYTES_MAX), ISO_8859_1),
                 readExtended(in));
     }
 
     static void writeExtended(DataOutputStream out, Map<String, byte[]> extended) throws IOException {
         out.writeInt(extended.size());
-        for (var each : extended.entrySet()) {
-            TransferConnection.writeBytes(out, each.getKey().getBytes(ISO_8859_1));
-            TransferConnection.writeBytes(out, each.getValue());
+        for (var attribute : extended.entrySet()) {
+            TransferConnection.writeBytes(out, attribute.getKey().getBytes(ISO_8859_1));
+            TransferConnection.writeBytes(out, attribute.getValue());
         }
     }
 

@@ -27,9 +27,9 @@ final class BlockReader implements AutoCloseable {
     /// The chunk that was read last.
     final MemorySegment chunk = arena.allocate(CHUNK_BYTES, BLOCK_BYTES);
     /// Carries a chunk to or from a stream. All volumes of a round share it, because a round may have hundreds.
-    final byte[] piece = new byte[CHUNK_BYTES];
+    final byte[] streamBuffer = new byte[CHUNK_BYTES];
     /// The sums of its blocks.
-    final MemorySegment sums = arena.allocate(checksumBytes(CHUNK_BYTES), XxHash.BYTES);
+    final MemorySegment checksums = arena.allocate(checksumBytes(CHUNK_BYTES), XxHash.BYTES);
 
     /// The number of blocks that hold so many bytes.
     static long blockCount(long bytes) {
@@ -40,7 +40,7 @@ final class BlockReader implements AutoCloseable {
         return blockCount(bytes) * XxHash.BYTES;
     }
 
-    /// Fills [#chunk] and [#sums].
+    /// Fills [#chunk] and [#checksums].
     ///
     /// @param position the start of a block
     /// @param bytes the number of bytes, at most a chunk
@@ -53,29 +53,29 @@ final class BlockReader implements AutoCloseable {
         Checksum total = Checksum.ZERO;
         for (int index = 0; index < count; index++) {
             MemorySegment block = chunk.asSlice((long) index * BLOCK_BYTES, BLOCK_BYTES);
-            MemorySegment sum = sums.asSlice((long) index * XxHash.BYTES, XxHash.BYTES);
+            MemorySegment checksum = checksums.asSlice((long) index * XxHash.BYTES, XxHash.BYTES);
             if (block.get(JAVA_LONG, 0) == 0 && block.mismatch(zeros) < 0) {
-                sum.fill((byte) 0);
+                checksum.fill((byte) 0);
             } else {
-                XxHash.hash(block, position / BLOCK_BYTES + index, sum);
-                total = total.plus(Checksum.at(sums, index));
+                XxHash.hash(block, position / BLOCK_BYTES + index, checksum);
+                total = total.plus(Checksum.at(checksums, index));
             }
         }
         return total;
     }
 
-    /// Hears of each chunk while [#sums] holds its sums.
+    /// Hears of each chunk while [#checksums] holds its sums.
     interface ChunkListener {
         void accept(long position, int bytes) throws IOException;
     }
 
     /// The sum of a file's content. Chunks that are holes are left out.
-    Checksum readAll(OpenFile file, long sizeBytes, ChunkListener chunks) throws IOException {
+    Checksum readAll(OpenFile file, long sizeBytes, ChunkListener listener) throws IOException {
         Checksum total = Checksum.ZERO;
         for (long position = nextDataChunk(file, 0); position < sizeBytes; ) {
             int bytes = (int) Math.min(CHUNK_BYTES, sizeBytes - position);
             total = total.plus(read(file, position, bytes));
-            chunks.accept(position, bytes);
+            listener.accept(position, bytes);
             position = position + bytes == sizeBytes ? sizeBytes : nextDataChunk(file, position + bytes);
         }
         return total;

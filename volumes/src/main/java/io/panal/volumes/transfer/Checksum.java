@@ -24,13 +24,13 @@ record Checksum(long low, long high) {
     }
 
     /// The sum with this index in a row of sums.
-    static Checksum at(MemorySegment sums, int index) {
-        return new Checksum(sums.getAtIndex(JAVA_LONG, 2L * index), sums.getAtIndex(JAVA_LONG, 2L * index + 1));
+    static Checksum at(MemorySegment checksums, int index) {
+        return new Checksum(checksums.getAtIndex(JAVA_LONG, 2L * index), checksums.getAtIndex(JAVA_LONG, 2L * index + 1));
     }
 
-    void put(MemorySegment sums, int index) {
-        sums.setAtIndex(JAVA_LONG, 2L * index, low);
-        sums.setAtIndex(JAVA_LONG, 2L * index + 1, high);
+    void put(MemorySegment checksums, int index) {
+        checksums.setAtIndex(JAVA_LONG, 2L * index, low);
+        checksums.setAtIndex(JAVA_LONG, 2L * index + 1, high);
     }
 
     Checksum plus(Checksum other) {

@@ -23,12 +23,12 @@ final class ChecksumCache {
     private final MemoryAccount.Claim overflow = MemoryAccount.claim("checksums");
 
     private final Map<Long, CachedChecksum> byInode = new HashMap<>();
-    private int paidEntries;
+    private int reservedEntries;
 
     private record CachedChecksum(long sizeBytes, long modifiedNanos, long changedNanos, Checksum checksum) {
-        static CachedChecksum of(FileHandle file, Checksum sum) {
+        static CachedChecksum of(FileHandle file, Checksum checksum) {
             FileHandle.Inode inode = file.inode();
-            return new CachedChecksum(file.facts().sizeBytes(), inode.modifiedNanos(), inode.changedNanos(), sum);
+            return new CachedChecksum(file.facts().sizeBytes(), inode.modifiedNanos(), inode.changedNanos(), checksum);
         }
     }
 
@@ -37,18 +37,18 @@ final class ChecksumCache {
         return known != null && known.equals(CachedChecksum.of(file, known.checksum())) ? Optional.of(known.checksum()) : Optional.empty();
     }
 
-    void remember(FileHandle file, Checksum sum) {
-        put(file.inode().number(), CachedChecksum.of(file, sum));
+    void remember(FileHandle file, Checksum checksum) {
+        put(file.inode().number(), CachedChecksum.of(file, checksum));
     }
 
     private void put(long inode, CachedChecksum known) {
-        if (byInode.size() == paidEntries && !byInode.containsKey(inode)) {
+        if (byInode.size() == reservedEntries && !byInode.containsKey(inode)) {
             boolean isLarge = known.sizeBytes() > BlockReader.CHUNK_BYTES;
             boolean isPaid = cache.tryTake(ENTRY_BYTES) || (isLarge && overflow.tryTake(ENTRY_BYTES));
             if (!isPaid) {
                 return;
             }
-            paidEntries++;
+            reservedEntries++;
         }
         byInode.put(inode, known);
     }
@@ -67,19 +67,19 @@ final class ChecksumCache {
 
     void clear() {
         byInode.clear();
-        paidEntries = 0;
+        reservedEntries = 0;
         cache.close();
         overflow.close();
     }
 
     void write(DataOutputStream out) throws IOException {
         out.writeInt(byInode.size());
-        for (var each : byInode.entrySet()) {
-            out.writeLong(each.getKey());
-            out.writeLong(each.getValue().sizeBytes());
-            out.writeLong(each.getValue().modifiedNanos());
-            out.writeLong(each.getValue().changedNanos());
-            each.getValue().checksum().write(out);
+        for (var entry : byInode.entrySet()) {
+            out.writeLong(entry.getKey());
+            out.writeLong(entry.getValue().sizeBytes());
+            out.writeLong(entry.getValue().modifiedNanos());
+            out.writeLong(entry.getValue().changedNanos());
+            entry.getValue().checksum().write(out);
         }
     }
 

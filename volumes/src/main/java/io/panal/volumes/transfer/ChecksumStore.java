@@ -25,7 +25,7 @@ import java.util.Set;
 final class ChecksumStore implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ChecksumStore.class.getName());
 
-    private final ChecksumCache known = new ChecksumCache();
+    private final ChecksumCache cache = new ChecksumCache();
     private final Path directory;
     private final DurableFile index;
     private final BlockReader blocks;
@@ -37,30 +37,30 @@ final class ChecksumStore implements AutoCloseable {
     }
 
     static ChecksumStore open(Path directory, BlockReader blocks) throws IOException {
-        var sums = new ChecksumStore(directory, blocks);
-        if (Files.exists(sums.index.path())) {
-            try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(sums.index.path())))) {
-                sums.index.remove();
-                sums.known.read(in);
+        var store = new ChecksumStore(directory, blocks);
+        if (Files.exists(store.index.path())) {
+            try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(store.index.path())))) {
+                store.index.remove();
+                store.cache.read(in);
             } catch (IOException failed) {
-                sums.close();
+                store.close();
                 throw failed;
             }
         } else {
             FileTrees.delete(directory);
             Files.createDirectories(directory);
         }
-        return sums;
+        return store;
     }
 
     /// The files and the sums of their blocks must be on the disk.
     void save() throws IOException {
-        if (known.isEmpty()) {
+        if (cache.isEmpty()) {
             // Removing an index takes a flush, while the service is stopped.
             return;
         }
         var bytes = new ByteArrayOutputStream();
-        known.write(new DataOutputStream(bytes));
+        cache.write(new DataOutputStream(bytes));
         index.write(bytes.toByteArray());
     }
 
@@ -78,24 +78,24 @@ final class ChecksumStore implements AutoCloseable {
 
     /// The sum of a regular file, which is read unless the sum is known.
     Checksum checksumOf(FileHandle file) throws IOException {
-        Optional<Checksum> found = known.find(file);
+        Optional<Checksum> found = cache.find(file);
         if (found.isPresent()) {
             return found.get();
         }
         long size = file.facts().sizeBytes();
-        Checksum sum;
+        Checksum checksum;
         try (OpenFile content = OpenFile.openForReading(file)) {
             if (size <= BlockReader.CHUNK_BYTES) {
-                sum = blocks.readAll(content, size, (_, _) -> {});
+                checksum = blocks.readAll(content, size, (_, _) -> {});
             } else {
-                try (OpenFile row = openChecksumFile(file)) {
-                    row.resize(0);
-                    sum = blocks.readAll(content, size, (position, bytes) -> store(row, position, bytes));
+                try (OpenFile checksumFile = openChecksumFile(file)) {
+                    checksumFile.resize(0);
+                    checksum = blocks.readAll(content, size, (position, bytes) -> store(checksumFile, position, bytes));
                 }
             }
         }
-        known.remember(file, sum);
-        return sum;
+        cache.remember(file, checksum);
+        return checksum;
     }
 
     /// Opens the sums of a file's blocks; those beyond its end are zero. They are valid after [#checksumOf] for a
@@ -105,48 +105,48 @@ final class ChecksumStore implements AutoCloseable {
         if (!Files.exists(directory.resolve(name))) {
             Files.createFile(directory.resolve(name));
         }
-        try (FileHandle row = FileHandle.resolveInRoot(directory, name)) {
-            return OpenFile.openForWriting(row);
+        try (FileHandle checksumFile = FileHandle.resolveInRoot(directory, name)) {
+            return OpenFile.openForWriting(checksumFile);
         }
     }
 
     /// Reads a part of a file that has changed, and stores its sums.
-    void update(OpenFile content, OpenFile row, long position, int bytes) throws IOException {
+    void update(OpenFile content, OpenFile checksumFile, long position, int bytes) throws IOException {
         blocks.read(content, position, bytes);
-        store(row, position, bytes);
+        store(checksumFile, position, bytes);
     }
 
     /// Stores the sums of the chunk that was read last.
-    void store(OpenFile row, long position, int bytes) throws IOException {
-        row.write(blocks.sums.asSlice(0, BlockReader.checksumBytes(bytes)), BlockReader.checksumBytes(position));
+    void store(OpenFile checksumFile, long position, int bytes) throws IOException {
+        checksumFile.write(blocks.checksums.asSlice(0, BlockReader.checksumBytes(bytes)), BlockReader.checksumBytes(position));
     }
 
     /// The sums for the window at `position` of a file with this size; none if it has only zeros there.
-    Checksum[] readWindow(OpenFile row, long position, long size) throws IOException {
+    Checksum[] readWindow(OpenFile checksumFile, long position, long size) throws IOException {
         long bytes = Math.min(BlockReader.WINDOW_BYTES, size - position);
-        if (row.nextData(BlockReader.checksumBytes(position)) >= BlockReader.checksumBytes(position + bytes)) {
+        if (checksumFile.nextData(BlockReader.checksumBytes(position)) >= BlockReader.checksumBytes(position + bytes)) {
             return new Checksum[0];
         }
         MemorySegment found = blocks.chunk.asSlice(0, BlockReader.checksumBytes(bytes)).fill((byte) 0);
-        row.read(found, BlockReader.checksumBytes(position));
-        Checksum[] sums = new Checksum[(int) BlockReader.blockCount(bytes)];
-        Arrays.setAll(sums, index -> Checksum.at(found, index));
-        return sums;
+        checksumFile.read(found, BlockReader.checksumBytes(position));
+        Checksum[] checksums = new Checksum[(int) BlockReader.blockCount(bytes)];
+        Arrays.setAll(checksums, index -> Checksum.at(found, index));
+        return checksums;
     }
 
-    void storeWindow(OpenFile row, long position, Checksum[] window) throws IOException {
+    void storeWindow(OpenFile checksumFile, long position, Checksum[] window) throws IOException {
         for (int index = 0; index < window.length; index++) {
             window[index].put(blocks.chunk, index);
         }
-        row.write(blocks.chunk.asSlice(0, window.length * BlockReader.checksumBytes(1)), BlockReader.checksumBytes(position));
+        checksumFile.write(blocks.chunk.asSlice(0, window.length * BlockReader.checksumBytes(1)), BlockReader.checksumBytes(position));
     }
 
     /// Sends a [#readWindow].
-    void sendWindow(OpenFile row, long position, long size, DataOutputStream out) throws IOException {
-        Checksum[] window = readWindow(row, position, size);
+    void sendWindow(OpenFile checksumFile, long position, long size, DataOutputStream out) throws IOException {
+        Checksum[] window = readWindow(checksumFile, position, size);
         out.writeBoolean(window.length > 0);
-        for (Checksum sum : window) {
-            sum.write(out);
+        for (Checksum checksum : window) {
+            checksum.write(out);
         }
         out.flush();
     }
@@ -154,61 +154,61 @@ final class ChecksumStore implements AutoCloseable {
     /// Reads what [#sendWindow] wrote.
     static Checksum[] receiveWindow(long position, long size, DataInputStream in) throws IOException {
         long count = in.readBoolean() ? BlockReader.blockCount(Math.min(BlockReader.WINDOW_BYTES, size - position)) : 0;
-        Checksum[] sums = new Checksum[(int) count];
+        Checksum[] checksums = new Checksum[(int) count];
         for (int index = 0; index < count; index++) {
-            sums[index] = Checksum.read(in);
+            checksums[index] = Checksum.read(in);
         }
-        return sums;
+        return checksums;
     }
 
     /// The sum of the content that a row describes.
-    Checksum total(OpenFile row, long size) throws IOException {
+    Checksum total(OpenFile checksumFile, long size) throws IOException {
         Checksum total = Checksum.ZERO;
-        for (long position = BlockReader.nextDataChunk(row, 0); position < BlockReader.checksumBytes(size); ) {
-            int count = row.read(blocks.chunk, position) / (int) BlockReader.checksumBytes(1);
-            for (int each = 0; each < count; each++) {
-                total = total.plus(Checksum.at(blocks.chunk, each));
+        for (long position = BlockReader.nextDataChunk(checksumFile, 0); position < BlockReader.checksumBytes(size); ) {
+            int count = checksumFile.read(blocks.chunk, position) / (int) BlockReader.checksumBytes(1);
+            for (int block = 0; block < count; block++) {
+                total = total.plus(Checksum.at(blocks.chunk, block));
             }
-            position = BlockReader.nextDataChunk(row, position + BlockReader.CHUNK_BYTES);
+            position = BlockReader.nextDataChunk(checksumFile, position + BlockReader.CHUNK_BYTES);
         }
         return total;
     }
 
     /// Keeps a file's sum, although the caller has changed its names or attributes since it took the handle.
     void refreshTimestamps(FileHandle file) throws IOException {
-        Optional<Checksum> sum = known.find(file);
-        if (sum.isPresent()) {
+        Optional<Checksum> checksum = cache.find(file);
+        if (checksum.isPresent()) {
             try (FileHandle changed = file.duplicate()) {
-                known.remember(changed, sum.get());
+                cache.remember(changed, checksum.get());
             }
         }
     }
 
     /// Forgets all other files.
     void retain(Set<Long> inodes) throws IOException {
-        known.retain(inodes);
-        for (Path row : Directories.list(directory)) {
-            String name = String.valueOf(row.getFileName());
+        cache.retain(inodes);
+        for (Path checksumFile : Directories.list(directory)) {
+            String name = String.valueOf(checksumFile.getFileName());
             if (Character.isDigit(name.charAt(0)) && !inodes.contains(Long.parseUnsignedLong(name))) {
-                Files.delete(row);
+                Files.delete(checksumFile);
             }
         }
     }
 
     Optional<Checksum> find(FileHandle file) {
-        return known.find(file);
+        return cache.find(file);
     }
 
-    void remember(FileHandle file, Checksum sum) {
-        known.remember(file, sum);
+    void remember(FileHandle file, Checksum checksum) {
+        cache.remember(file, checksum);
     }
 
     void forget(FileHandle file) {
-        known.forget(file);
+        cache.forget(file);
     }
 
     void clear() {
-        known.clear();
+        cache.clear();
     }
 
     /// Returns the memory; saved sums stay on the disk.

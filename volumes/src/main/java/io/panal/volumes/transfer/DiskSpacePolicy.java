@@ -21,11 +21,11 @@ public enum DiskSpacePolicy {
     private static final long TARGETS_RESERVE_BYTES = 16 << 20;
 
     private final String disk;
-    private final String advice;
+    private final String remedy;
 
-    DiskSpacePolicy(String disk, String advice) {
+    DiskSpacePolicy(String disk, String remedy) {
         this.disk = disk;
-        this.advice = advice;
+        this.remedy = remedy;
     }
 
     /// The bytes that a temporary copy leaves free for the services that run: a tenth of the disk, and at most 4 GiB.
@@ -57,21 +57,21 @@ public enum DiskSpacePolicy {
                                     Sizes.decimal(store.getUsableSpace()),
                                     Sizes.decimal(bytes),
                                     Sizes.decimal(reserveBytes(store)),
-                                    advice),
+                                    remedy),
                     true);
         }
     }
 
     /// Whether the words of a program, of Java or of the kernel say that a disk is full.
-    static boolean isDiskFullMessage(String complaint) {
-        String words = complaint.toLowerCase(Locale.ROOT);
-        return words.contains("no space left on device") || words.contains("disk quota exceeded");
+    static boolean isDiskFullMessage(String message) {
+        String lowerCase = message.toLowerCase(Locale.ROOT);
+        return lowerCase.contains("no space left on device") || lowerCase.contains("disk quota exceeded");
     }
 
     /// A refusal if the failure says that the disk is full; otherwise the failure.
     IOException translateDiskFull(IOException failure) {
         return isDiskFullMessage(String.valueOf(failure.getMessage()))
-                ? new CopyRefusedException("%s became full during the copy: %s".formatted(disk, advice), true)
+                ? new CopyRefusedException("%s became full during the copy: %s".formatted(disk, remedy), true)
                 : failure;
     }
 }

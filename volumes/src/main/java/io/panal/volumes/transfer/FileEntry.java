@@ -24,12 +24,12 @@ record FileEntry(
         Metadata metadata,
         Optional<Checksum> content,
         boolean isInPlace) {
-    static final int LONGEST_PATH = 4000;
+    static final int PATH_BYTES_MAX = 4000;
 
-    static final int KIND = 0170000;
+    static final int FILE_TYPE_MASK = 0170000;
     static final int REGULAR = 0100000;
     static final int DIRECTORY = 0040000;
-    static final int LINK = 0120000;
+    static final int SYMLINK = 0120000;
 
     /// The sum of a file's name and [Attributes].
     ///
@@ -55,15 +55,15 @@ record FileEntry(
         }
 
         private static Metadata read(DataInputStream in) throws IOException {
-            Checksum sum = Checksum.read(in);
+            Checksum checksum = Checksum.read(in);
             Map<String, byte[]> privileged = Attributes.readExtended(in);
             privileged.keySet().removeIf(name -> !isPrivileged(name));
-            return new Metadata(sum, privileged);
+            return new Metadata(checksum, privileged);
         }
     }
 
     static int kindOf(FileHandle file) {
-        return file.facts().mode() & KIND;
+        return file.facts().mode() & FILE_TYPE_MASK;
     }
 
     boolean isRegular() {
@@ -105,7 +105,7 @@ record FileEntry(
 
     /// Reads a path that stays in the volume as long as no link is followed.
     static String readPath(DataInputStream in) throws IOException {
-        String path = new String(TransferConnection.readBytes(in, LONGEST_PATH), ISO_8859_1);
+        String path = new String(TransferConnection.readBytes(in, PATH_BYTES_MAX), ISO_8859_1);
         String framed = "/" + path + "/";
         if (!path.isEmpty()
                 && (framed.contains("//")

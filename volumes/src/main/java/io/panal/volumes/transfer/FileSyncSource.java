@@ -20,26 +20,26 @@ final class FileSyncSource implements AutoCloseable {
     /// A file whose last change is younger may change again within the same tick of its file system's clock.
     static final Duration SETTLING_TIME = Duration.ofSeconds(1);
 
-    private static final int FORGIVEN_FAILURES = 4;
+    private static final int FIRST_PASS_RSYNC_FAILURES_MAX = 4;
 
     private final BlockReader blocks = new BlockReader();
     private final PatchSender patches = new PatchSender(blocks);
-    private final ChecksumCache whileStopped = new ChecksumCache();
+    private final ChecksumCache lastPassChecksums = new ChecksumCache();
     private final ListBudget budget = new ListBudget();
     private final TransferConnection wire;
     private final Pass pass;
     private VolumeTree tree;
-    private final ChecksumCache settled;
+    private final ChecksumCache stableChecksums;
     private final OpenFile.FileSystem fileSystem;
     private long entries;
     private int failures;
 
-    /// @param settled sums that stay valid while the service runs
-    FileSyncSource(TransferConnection wire, Pass pass, VolumeTree tree, ChecksumCache settled) throws IOException {
+    /// @param stableChecksums sums that stay valid while the service runs
+    FileSyncSource(TransferConnection wire, Pass pass, VolumeTree tree, ChecksumCache stableChecksums) throws IOException {
         this.wire = wire;
         this.pass = pass;
         this.tree = tree;
-        this.settled = settled;
+        this.stableChecksums = stableChecksums;
         this.fileSystem = tree.fileSystem();
     }
 
@@ -50,8 +50,8 @@ final class FileSyncSource implements AutoCloseable {
     /// @return whether the target lacked anything
     boolean syncOnce(boolean isRepair, Path root) throws IOException, InterruptedException {
         if (isRepair) {
-            settled.clear();
-            whileStopped.clear();
+            stableChecksums.clear();
+            lastPassChecksums.clear();
         }
         sendListing(isRepair);
         boolean isMissing = wire.in.readBoolean();
@@ -74,7 +74,7 @@ final class FileSyncSource implements AutoCloseable {
         String failure = (localFailure + " " + TransferConnection.printable(wire.in.readUTF().getBytes(UTF_8))).strip();
         // rsync can break off when files change under it; the next round goes on from there.
         failures = failure.isEmpty() ? 0 : failures + 1;
-        if (failures > (pass == Pass.FIRST ? FORGIVEN_FAILURES : 0)) {
+        if (failures > (pass == Pass.FIRST ? FIRST_PASS_RSYNC_FAILURES_MAX : 0)) {
             throw new IOException(failure);
         }
         return isMissing;
@@ -152,7 +152,7 @@ final class FileSyncSource implements AutoCloseable {
     }
 
     private Optional<Checksum> findCachedChecksum(FileHandle file) {
-        return settled.find(file).or(() -> whileStopped.find(file));
+        return stableChecksums.find(file).or(() -> lastPassChecksums.find(file));
     }
 
     /// The sum of a regular file, which is read unless the sum is known.
@@ -162,19 +162,19 @@ final class FileSyncSource implements AutoCloseable {
             return known.get();
         }
         try (OpenFile content = OpenFile.openForReading(file)) {
-            Optional<ChecksumCache> memory = cacheFor(file);
-            Checksum sum = blocks.readAll(content, file.facts().sizeBytes(), (_, _) -> {});
-            memory.ifPresent(sums -> sums.remember(file, sum));
-            return sum;
+            Optional<ChecksumCache> cache = cacheFor(file);
+            Checksum checksum = blocks.readAll(content, file.facts().sizeBytes(), (_, _) -> {});
+            cache.ifPresent(checksums -> checksums.remember(file, checksum));
+            return checksum;
         }
     }
 
     /// Where the sum may be kept of a file that is read next; empty if the file could change and keep its times.
     private Optional<ChecksumCache> cacheFor(FileHandle file) throws IOException {
         if (pass == Pass.LAST) {
-            return Optional.of(whileStopped);
+            return Optional.of(lastPassChecksums);
         }
-        return armChangeDetection(file, fileSystem) ? Optional.of(settled) : Optional.empty();
+        return armChangeDetection(file, fileSystem) ? Optional.of(stableChecksums) : Optional.empty();
     }
 
     /// A write through `mmap` changes the times only if the page was clean, so this writes the pages back. File
@@ -202,11 +202,11 @@ final class FileSyncSource implements AutoCloseable {
     private boolean patch(String path, FileHandle file) throws IOException {
         Request.PATCH.write(wire);
         FileEntry.writePath(wire.out, path);
-        Optional<ChecksumCache> memory = cacheFor(file);
+        Optional<ChecksumCache> cache = cacheFor(file);
         boolean[] isSent = {false};
         Checksum total = patches.send(
                 file, position -> receiveTargetChecksums(position, file.facts().sizeBytes()), (_, _) -> isSent[0] = true, wire.out);
-        memory.ifPresent(sums -> sums.remember(file, total));
+        cache.ifPresent(checksums -> checksums.remember(file, total));
         return isSent[0];
     }
 
@@ -214,7 +214,7 @@ final class FileSyncSource implements AutoCloseable {
     private Checksum[] receiveTargetChecksums(long position, long size) throws IOException {
         if (position + BlockReader.WINDOW_BYTES < size) {
             // The next window's sums travel while this one is read.
-            wire.out.writeByte(PatchReceiver.MORE_SUMS);
+            wire.out.writeByte(PatchReceiver.MORE_CHECKSUMS);
         }
         wire.out.flush();
         return ChecksumStore.receiveWindow(position, size, wire.in);
@@ -223,7 +223,7 @@ final class FileSyncSource implements AutoCloseable {
     @Override
     public void close() {
         budget.close();
-        whileStopped.clear();
+        lastPassChecksums.clear();
         blocks.close();
     }
 }

@@ -20,34 +20,34 @@ import java.util.Set;
 
 /// The target's side of a pass that goes file by file; [FileSyncSource] is the other.
 final class FileSyncTarget {
-    private final List<FileEntry> privileged = new ArrayList<>();
-    private final List<String> large = new ArrayList<>();
+    private final List<FileEntry> entriesWithPrivilegedAttributes = new ArrayList<>();
+    private final List<String> largePaths = new ArrayList<>();
     private final TransferConnection wire;
     private final VolumeTree tree;
     private final PatchReceiver patches;
-    private final ChecksumStore sums;
-    private final ProgressTracker arrival;
+    private final ChecksumStore checksums;
+    private final ProgressTracker progress;
     /// Counts all lists of one comparison. A small file that is missing or equal is in none.
     private final ListBudget budget;
 
-    FileSyncTarget(TransferConnection wire, VolumeTree tree, BlockReader blocks, ChecksumStore sums, ProgressTracker arrival, ListBudget budget) {
+    FileSyncTarget(TransferConnection wire, VolumeTree tree, BlockReader blocks, ChecksumStore checksums, ProgressTracker progress, ListBudget budget) {
         this.budget = budget;
         this.wire = wire;
         this.tree = tree;
-        this.patches = new PatchReceiver(blocks, sums, arrival::add);
-        this.sums = sums;
-        this.arrival = arrival;
+        this.patches = new PatchReceiver(blocks, checksums, progress::add);
+        this.checksums = checksums;
+        this.progress = progress;
     }
 
     /// Compares the copy with the source's entries, and checks that the disk has room for the rest.
     void compare(DiskSpacePolicy space) throws IOException {
         Subvolumes.create(tree.top());
         var comparison = new Comparison(wire.in.readBoolean(), tree.fileSystem() == OpenFile.FileSystem.BTRFS);
-        privileged.clear();
-        large.clear();
+        entriesWithPrivilegedAttributes.clear();
+        largePaths.clear();
         budget.close();
         if (comparison.isRepair) {
-            sums.clear();
+            checksums.clear();
         }
         while (wire.in.readBoolean()) {
             comparison.add(FileEntry.read(wire.in));
@@ -57,7 +57,7 @@ final class FileSyncTarget {
             // Files that rsync is about to delete count too.
             space.requireRoom(tree.top(), totalBytes - tree.walk((_, _) -> {}));
         }
-        arrival.expect(totalBytes, Math.max(0, totalBytes - comparison.presentBytes));
+        progress.expect(totalBytes, Math.max(0, totalBytes - comparison.presentBytes));
         wire.out.writeBoolean(comparison.isMissing);
         wire.out.writeInt(comparison.requested.size());
         for (String path : comparison.requested) {
@@ -71,7 +71,7 @@ final class FileSyncTarget {
         private final List<String> requested = new ArrayList<>();
 
         /// For each own file with several names, the source's inode of the first.
-        private final Map<Long, Long> linked = new HashMap<>();
+        private final Map<Long, Long> sourceInodeByLocalInode = new HashMap<>();
 
         /// The source's large files that have a name here. rsync makes their other names.
         private final Set<Long> largeInodes = new HashSet<>();
@@ -87,15 +87,15 @@ final class FileSyncTarget {
         void add(FileEntry entry) throws IOException {
             if (!entry.metadata().privileged().isEmpty()) {
                 budget.spend(entry.path());
-                for (var each : entry.metadata().privileged().entrySet()) {
-                    budget.spend(each.getKey());
-                    budget.spendBytes(each.getValue().length);
+                for (var attribute : entry.metadata().privileged().entrySet()) {
+                    budget.spend(attribute.getKey());
+                    budget.spendBytes(attribute.getValue().length);
                 }
-                privileged.add(entry);
+                entriesWithPrivilegedAttributes.add(entry);
             }
             if (isLarge(entry)) {
                 budget.spend(entry.path());
-                large.add(entry.path());
+                largePaths.add(entry.path());
             }
             Optional<FileHandle> found = tree.find(entry.path());
             if (found.isPresent()) {
@@ -148,7 +148,7 @@ final class FileSyncTarget {
                 return true;
             }
             // Two names that no longer share a file must not share a patch.
-            return linked.getOrDefault(file.inode().number(), entry.inode()) == entry.inode()
+            return sourceInodeByLocalInode.getOrDefault(file.inode().number(), entry.inode()) == entry.inode()
                     && !(isBtrfs && entry.isInPlace() && !VolumeTree.isNoCow(file))
                     && (!isRepair
                             || metadata(entry, file)
@@ -170,10 +170,10 @@ final class FileSyncTarget {
                 }
             }
             boolean isShared = !entry.isDirectory() && file.inode().links() > 1;
-            if (isShared && linked.put(file.inode().number(), entry.inode()) != null) {
+            if (isShared && sourceInodeByLocalInode.put(file.inode().number(), entry.inode()) != null) {
                 return;
             }
-            budget.spendBytes(isShared ? VolumeTree.LINKED_BYTES : 0);
+            budget.spendBytes(isShared ? VolumeTree.INODE_ENTRY_BYTES : 0);
             if (isLarge(entry)) {
                 largeInodes.add(entry.inode());
             }
@@ -181,7 +181,7 @@ final class FileSyncTarget {
             if (entry.isRegular()
                     && (entry.content().isEmpty()
                             || file.facts().sizeBytes() != entry.sizeBytes()
-                            || !entry.content().get().equals(sums.checksumOf(file)))) {
+                            || !entry.content().get().equals(checksums.checksumOf(file)))) {
                 requestPatch(entry);
             }
         }
@@ -199,45 +199,45 @@ final class FileSyncTarget {
 
     /// @param root the directory for the [Sandbox]
     void rsync(Pass pass, Path root) throws IOException, InterruptedException {
-        List<SavedChecksum> summed = collectLargeFileChecksums();
-        String failure = Rsync.receiverProgram(pass, root, tree.top()).tryRun(wire, arrival::add);
+        List<SavedChecksum> savedChecksums = collectLargeFileChecksums();
+        String failure = Rsync.receiverProgram(pass, root, tree.top()).tryRun(wire, progress::add);
         wire.out.writeUTF(failure);
-        for (FileEntry entry : pass == Pass.LAST && failure.isEmpty() ? privileged : List.<FileEntry>of()) {
+        for (FileEntry entry : pass == Pass.LAST && failure.isEmpty() ? entriesWithPrivilegedAttributes : List.<FileEntry>of()) {
             try (FileHandle file = tree.require(entry.path())) {
-                for (var each : entry.metadata().privileged().entrySet()) {
-                    ExtendedAttributes.set(file, each.getKey(), each.getValue());
+                for (var attribute : entry.metadata().privileged().entrySet()) {
+                    ExtendedAttributes.set(file, attribute.getKey(), attribute.getValue());
                 }
             }
         }
-        restoreChecksums(summed);
+        restoreChecksums(savedChecksums);
     }
 
     private record SavedChecksum(String path, long inode, Checksum checksum) {}
 
     private List<SavedChecksum> collectLargeFileChecksums() throws IOException {
-        List<SavedChecksum> summed = new ArrayList<>();
-        for (String path : large) {
+        List<SavedChecksum> savedChecksums = new ArrayList<>();
+        for (String path : largePaths) {
             Optional<FileHandle> found = tree.find(path);
             if (found.isPresent()) {
                 try (FileHandle file = found.get()) {
-                    sums.find(file)
-                            .ifPresent(sum ->
-                                    summed.add(new SavedChecksum(path, file.inode().number(), sum)));
+                    checksums.find(file)
+                            .ifPresent(checksum ->
+                                    savedChecksums.add(new SavedChecksum(path, file.inode().number(), checksum)));
                 }
             }
         }
-        return summed;
+        return savedChecksums;
     }
 
     /// rsync changes a file's ctime with its owner, but gives new content a new inode. So a large file that
     /// is still at its path need not be read again.
-    private void restoreChecksums(List<SavedChecksum> summed) throws IOException {
-        for (SavedChecksum each : summed) {
-            Optional<FileHandle> found = tree.find(each.path());
+    private void restoreChecksums(List<SavedChecksum> savedChecksums) throws IOException {
+        for (SavedChecksum saved : savedChecksums) {
+            Optional<FileHandle> found = tree.find(saved.path());
             if (found.isPresent()) {
                 try (FileHandle file = found.get()) {
-                    if (file.inode().number() == each.inode()) {
-                        sums.remember(file, each.checksum());
+                    if (file.inode().number() == saved.inode()) {
+                        checksums.remember(file, saved.checksum());
                     }
                 }
             }

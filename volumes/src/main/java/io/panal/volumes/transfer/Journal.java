@@ -22,27 +22,28 @@ import java.util.Set;
 
 /// One round of one volume on the standby's node; [StandbyRoundScanner] is the other side.
 ///
-/// New files are made in [#STAGE], where old ones that change or move get a second name. Each change that would
-/// touch the copy waits in a file. It names its files by the stage, so it can be applied again after a crash.
+/// New files are made in [#STAGING_DIRECTORY], where old ones that change or move get a second name. Each change
+/// that would touch the copy waits in a file. It names its files by the stage, so it can be applied again after a
+/// crash.
 final class Journal {
     private static final System.Logger LOG = System.getLogger(Journal.class.getName());
 
     /// It is inside the copy, because no hard link leaves a subvolume of btrfs.
-    static final String STAGE = ".panal-round";
+    static final String STAGING_DIRECTORY = ".panal-round";
 
     /// Each volume of a round keeps its file open with a buffer of this size.
     static final int BUFFER_BYTES = 8 << 10;
 
-    private static final int NAME_BYTES = 512;
-    private static final int FILE_BYTES = 4096;
+    private static final int DISK_BYTES_PER_LINK = 512;
+    private static final int DISK_BYTES_PER_FILE = 4096;
 
     private final VolumeTree tree;
     private final Path file;
-    private final ChecksumStore sums;
+    private final ChecksumStore checksums;
     private final SpaceMeter meter;
     private final PatchReceiver patches;
     private final boolean isBtrfs;
-    private Optional<DataOutputStream> waiting = Optional.empty();
+    private Optional<DataOutputStream> deferredChanges = Optional.empty();
     private long growthBytes;
 
     /// @param place has the copy as `_data`
@@ -51,9 +52,9 @@ final class Journal {
         file = place.resolve("journal");
         meter = new SpaceMeter(DiskSpacePolicy.OF_STANDBY, place);
         isBtrfs = tree.fileSystem() == OpenFile.FileSystem.BTRFS;
-        sums = ChecksumStore.open(place.resolve("incoming/sums"), blocks);
+        checksums = ChecksumStore.open(place.resolve("incoming/sums"), blocks);
         // A committed round may use the reserve.
-        patches = new PatchReceiver(blocks, sums, bytes -> meter.add(waiting.isPresent() ? bytes : 0));
+        patches = new PatchReceiver(blocks, checksums, bytes -> meter.add(deferredChanges.isPresent() ? bytes : 0));
     }
 
     /// Tells the source what is really here, so that a round also repairs what somebody has changed.
@@ -61,14 +62,14 @@ final class Journal {
         try (var budget = new ListBudget()) {
             sendEntries(source, budget);
         }
-        waiting = Optional.of(meter.create(file, BUFFER_BYTES));
-        tree.create(STAGE, true);
+        deferredChanges = Optional.of(meter.create(file, BUFFER_BYTES));
+        tree.create(STAGING_DIRECTORY, true);
     }
 
     private void sendEntries(DataOutputStream source, ListBudget budget) throws IOException {
         Set<Long> inodes = new HashSet<>();
         tree.walk((path, found) -> {
-            budget.spendBytes(VolumeTree.LINKED_BYTES);
+            budget.spendBytes(VolumeTree.INODE_ENTRY_BYTES);
             inodes.add(found.inode().number());
             source.writeBoolean(true);
             new FileEntry(
@@ -77,17 +78,17 @@ final class Journal {
                             found.inode().number(),
                             found.facts().sizeBytes(),
                             new FileEntry.Metadata(Attributes.of(found).checksum(), Map.of()),
-                            found.facts().isRegular() ? Optional.of(sums.checksumOf(found)) : Optional.empty(),
+                            found.facts().isRegular() ? Optional.of(checksums.checksumOf(found)) : Optional.empty(),
                             false)
                     .write(source);
         });
         source.writeBoolean(false);
         source.flush();
-        sums.retain(inodes);
+        checksums.retain(inodes);
     }
 
     /// Takes changes up to the next end. The copy stays as it is.
-    void receive(TransferConnection wire, Runnable stepped) throws IOException {
+    void receive(TransferConnection wire, Runnable afterStep) throws IOException {
         for (Change change = Change.read(wire.in); ; change = Change.read(wire.in)) {
             String path = FileEntry.readPath(wire.in);
             if (change == Change.END) {
@@ -96,17 +97,17 @@ final class Journal {
             if (change == Change.SUMS) {
                 sendChecksums(path, wire);
             } else if (touchesCopy(path)) {
-                appendToJournal(change, path, wire.in, waiting.orElseThrow());
+                appendToJournal(change, path, wire.in, deferredChanges.orElseThrow());
             } else {
-                meter.add(FILE_BYTES);
+                meter.add(DISK_BYTES_PER_FILE);
                 apply(change, path, wire.in);
             }
-            stepped.run();
+            afterStep.run();
         }
     }
 
     private boolean touchesCopy(String path) throws IOException {
-        if (!VolumeTree.parent(path).equals(STAGE)) {
+        if (!VolumeTree.parent(path).equals(STAGING_DIRECTORY)) {
             return true;
         }
         Optional<FileHandle> found = tree.find(path);
@@ -121,16 +122,16 @@ final class Journal {
     private void sendChecksums(String path, TransferConnection wire) throws IOException {
         long size = wire.in.readLong();
         try (FileHandle found = tree.require(path);
-                OpenFile row = sums.openChecksumFile(found)) {
-            sums.checksumOf(found);
+                OpenFile checksumFile = checksums.openChecksumFile(found)) {
+            checksums.checksumOf(found);
             for (long position = 0; position < size; position += BlockReader.WINDOW_BYTES) {
-                sums.sendWindow(row, position, size, wire.out);
+                checksums.sendWindow(checksumFile, position, size, wire.out);
             }
         }
     }
 
     private void appendToJournal(Change change, String path, DataInputStream in, DataOutputStream out) throws IOException {
-        if (path.equals(STAGE) || (path.isEmpty() && change != Change.FINISH)) {
+        if (path.equals(STAGING_DIRECTORY) || (path.isEmpty() && change != Change.FINISH)) {
             throw new IOException("the source tried to replace the copy's directory");
         }
         change.write(out, path);
@@ -138,11 +139,11 @@ final class Journal {
             case CREATE -> {
                 Attributes.read(in).write(out);
                 out.writeBoolean(in.readBoolean());
-                growthBytes += FILE_BYTES;
+                growthBytes += DISK_BYTES_PER_FILE;
             }
             case LINK -> {
                 FileEntry.writePath(out, FileEntry.readPath(in));
-                growthBytes += NAME_BYTES;
+                growthBytes += DISK_BYTES_PER_LINK;
             }
             case PATCH -> {
                 try (FileHandle found = tree.require(path)) {
@@ -161,7 +162,7 @@ final class Journal {
 
     /// What this file system cannot keep must fail before the commit.
     private void testAttributes(Attributes attributes) throws IOException {
-        String path = STAGE + "/trial";
+        String path = STAGING_DIRECTORY + "/trial";
         tree.create(path, attributes);
         try (FileHandle trial = tree.require(path)) {
             attributes.applyTo(trial);
@@ -178,17 +179,17 @@ final class Journal {
     ///
     /// @return about how much room it takes to apply it
     long seal() throws IOException {
-        Change.END.write(waiting.orElseThrow(), "");
+        Change.END.write(deferredChanges.orElseThrow(), "");
         close();
         return growthBytes;
     }
 
     /// Changes the copy, from the journal's beginning.
-    void replay(Runnable stepped) throws IOException {
+    void replay(Runnable afterStep) throws IOException {
         try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BlockReader.CHUNK_BYTES))) {
             for (Change change = Change.read(in); change != Change.END; change = Change.read(in)) {
                 apply(change, FileEntry.readPath(in), in);
-                stepped.run();
+                afterStep.run();
             }
         }
     }
@@ -200,7 +201,7 @@ final class Journal {
                 delete(path);
                 try (FileHandle linked = tree.require(FileEntry.readPath(in))) {
                     tree.link(path, linked);
-                    sums.refreshTimestamps(linked);
+                    checksums.refreshTimestamps(linked);
                 }
             }
             case PATCH -> {
@@ -214,13 +215,13 @@ final class Journal {
         }
     }
 
-    private void create(String path, Attributes like, boolean isInPlace) throws IOException {
+    private void create(String path, Attributes attributes, boolean isInPlace) throws IOException {
         delete(path);
-        tree.create(path, like);
-        try (FileHandle made = tree.require(path)) {
-            sums.forget(made);
-            if (isBtrfs && VolumeTree.isNoCow(made) != isInPlace) {
-                try (OpenFile open = OpenFile.openForReading(made)) {
+        tree.create(path, attributes);
+        try (FileHandle created = tree.require(path)) {
+            checksums.forget(created);
+            if (isBtrfs && VolumeTree.isNoCow(created) != isInPlace) {
+                try (OpenFile open = OpenFile.openForReading(created)) {
                     Btrfs.setInPlace(open, isInPlace);
                 }
             }
@@ -229,11 +230,11 @@ final class Journal {
 
     private void verifyAndSetAttributes(String path, Attributes attributes, Checksum content) throws IOException {
         try (FileHandle found = tree.require(path)) {
-            if (found.facts().isRegular() && !sums.checksumOf(found).equals(content)) {
+            if (found.facts().isRegular() && !checksums.checksumOf(found).equals(content)) {
                 throw new IOException("a file of the standby differs from what the source has sent: check its disk");
             }
             attributes.applyTo(found);
-            sums.refreshTimestamps(found);
+            checksums.refreshTimestamps(found);
         }
     }
 
@@ -242,7 +243,7 @@ final class Journal {
         if (found.isPresent()) {
             try (FileHandle deleted = found.get()) {
                 tree.delete(path);
-                sums.refreshTimestamps(deleted);
+                checksums.refreshTimestamps(deleted);
             }
         }
     }
@@ -252,17 +253,17 @@ final class Journal {
     /// @param modifiedNanos the time of the copy's directory, which the stage has changed
     void clear(long modifiedNanos) throws IOException {
         Files.deleteIfExists(file);
-        if (Files.exists(tree.top().resolve(STAGE), LinkOption.NOFOLLOW_LINKS)) {
+        if (Files.exists(tree.top().resolve(STAGING_DIRECTORY), LinkOption.NOFOLLOW_LINKS)) {
             FileTrees.walkUnordered(
-                    tree.top().resolve(STAGE).toString().getBytes(UTF_8),
+                    tree.top().resolve(STAGING_DIRECTORY).toString().getBytes(UTF_8),
                     (name, _) -> {
                         if (name.length > 0) {
-                            delete(STAGE + "/" + new String(name, ISO_8859_1));
+                            delete(STAGING_DIRECTORY + "/" + new String(name, ISO_8859_1));
                         }
                         return name.length == 0;
                     },
                     Optional.empty());
-            tree.delete(STAGE);
+            tree.delete(STAGING_DIRECTORY);
         }
         try (FileHandle top = tree.require("")) {
             top.setModified(modifiedNanos);
@@ -270,7 +271,7 @@ final class Journal {
     }
 
     ChecksumStore checksums() {
-        return sums;
+        return checksums;
     }
 
     /// Gives the room of a round that was not committed back at once.
@@ -286,8 +287,8 @@ final class Journal {
     }
 
     private void close() throws IOException {
-        Optional<DataOutputStream> open = waiting;
-        waiting = Optional.empty();
+        Optional<DataOutputStream> open = deferredChanges;
+        deferredChanges = Optional.empty();
         if (open.isPresent()) {
             open.get().close();
         }

@@ -19,20 +19,20 @@ final class PatchReceiver {
 
     static final int DATA = 1;
     static final int HOLE = 2;
-    static final int MORE_SUMS = 3;
+    static final int MORE_CHECKSUMS = 3;
 
     private final BlockReader blocks;
-    private final ChecksumStore sums;
-    private final Meter written;
+    private final ChecksumStore checksums;
+    private final Meter writeMeter;
 
     interface Meter {
         void add(long bytes) throws IOException;
     }
 
-    PatchReceiver(BlockReader blocks, ChecksumStore sums, Meter written) {
+    PatchReceiver(BlockReader blocks, ChecksumStore checksums, Meter writeMeter) {
         this.blocks = blocks;
-        this.sums = sums;
-        this.written = written;
+        this.checksums = checksums;
+        this.writeMeter = writeMeter;
     }
 
     /// @param source gets the sums of the file's blocks; empty if it knows them
@@ -41,7 +41,7 @@ final class PatchReceiver {
         long modifiedNanos = in.readLong();
         try (OpenFile content = OpenFile.openForWriting(file)) {
             if (size <= BlockReader.CHUNK_BYTES) {
-                sums.forget(file);
+                checksums.forget(file);
                 if (file.facts().sizeBytes() > 0) {
                     content.resize(0);
                 }
@@ -50,60 +50,60 @@ final class PatchReceiver {
                 file.setModified(modifiedNanos);
                 return;
             }
-            sums.checksumOf(file);
-            sums.forget(file);
-            try (OpenFile row = sums.openChecksumFile(file)) {
-                resize(file, content, row, size);
+            checksums.checksumOf(file);
+            checksums.forget(file);
+            try (OpenFile checksumFile = checksums.openChecksumFile(file)) {
+                resize(file, content, checksumFile, size);
                 long window = 0;
                 do {
                     if (source.isPresent() && window < size) {
-                        sums.sendWindow(row, window, size, source.get());
+                        checksums.sendWindow(checksumFile, window, size, source.get());
                     }
                     window += BlockReader.WINDOW_BYTES;
-                } while (applyParts(in, content, Optional.of(row)));
+                } while (applyParts(in, content, Optional.of(checksumFile)));
                 // The disk works while the source reads the next file.
                 content.beginWriteBack();
                 file.setModified(modifiedNanos);
                 try (FileHandle patched = file.duplicate()) {
-                    sums.remember(patched, sums.total(row, size));
+                    checksums.remember(patched, checksums.total(checksumFile, size));
                 }
             }
         }
     }
 
-    private void resize(FileHandle file, OpenFile content, OpenFile row, long size) throws IOException {
+    private void resize(FileHandle file, OpenFile content, OpenFile checksumFile, long size) throws IOException {
         long before = file.facts().sizeBytes();
         if (before != size) {
             content.resize(size);
         }
         if (before <= BlockReader.CHUNK_BYTES) {
-            row.resize(0);
-            sums.update(content, row, 0, BlockReader.CHUNK_BYTES);
+            checksumFile.resize(0);
+            checksums.update(content, checksumFile, 0, BlockReader.CHUNK_BYTES);
         } else if (size < before) {
-            row.resize(BlockReader.checksumBytes(size));
-            sums.update(content, row, (BlockReader.blockCount(size) - 1) * BlockReader.BLOCK_BYTES, BlockReader.BLOCK_BYTES);
+            checksumFile.resize(BlockReader.checksumBytes(size));
+            checksums.update(content, checksumFile, (BlockReader.blockCount(size) - 1) * BlockReader.BLOCK_BYTES, BlockReader.BLOCK_BYTES);
         }
     }
 
     /// @return whether the source asks for more sums, and goes on
-    private boolean applyParts(DataInputStream in, OpenFile content, Optional<OpenFile> row) throws IOException {
+    private boolean applyParts(DataInputStream in, OpenFile content, Optional<OpenFile> checksumFile) throws IOException {
         int part = in.readUnsignedByte();
-        for (; part != END && part != MORE_SUMS; part = in.readUnsignedByte()) {
+        for (; part != END && part != MORE_CHECKSUMS; part = in.readUnsignedByte()) {
             long position = in.readLong();
             int length = TransferConnection.readLength(in, BlockReader.CHUNK_BYTES);
             if (part == HOLE) {
                 content.punchHole(position, length);
             } else {
-                in.readFully(blocks.piece, 0, length);
-                MemorySegment.copy(blocks.piece, 0, blocks.chunk, JAVA_BYTE, 0, length);
+                in.readFully(blocks.streamBuffer, 0, length);
+                MemorySegment.copy(blocks.streamBuffer, 0, blocks.chunk, JAVA_BYTE, 0, length);
                 content.write(blocks.chunk.asSlice(0, length), position);
-                written.add(length);
+                writeMeter.add(length);
             }
-            if (row.isPresent()) {
-                sums.update(content, row.get(), position, length);
+            if (checksumFile.isPresent()) {
+                checksums.update(content, checksumFile.get(), position, length);
             }
         }
-        return part == MORE_SUMS;
+        return part == MORE_CHECKSUMS;
     }
 
     /// Passes a patch on, and leaves its file as it is.
@@ -124,8 +124,8 @@ final class PatchReceiver {
             out.writeLong(position);
             out.writeInt(length);
             if (part == DATA) {
-                in.readFully(blocks.piece, 0, length);
-                out.write(blocks.piece, 0, length);
+                in.readFully(blocks.streamBuffer, 0, length);
+                out.write(blocks.streamBuffer, 0, length);
                 dataBytes += length;
             }
         }

@@ -23,34 +23,34 @@ final class PatchSender {
         this.blocks = blocks;
     }
 
-    /// @param sent hears of each chunk that differs
+    /// @param onChunkSent hears of each chunk that differs
     /// @return the sum of the content that the target then has
-    Checksum send(FileHandle file, TargetChecksums windows, BlockReader.ChunkListener sent, DataOutputStream out) throws IOException {
+    Checksum send(FileHandle file, TargetChecksums targetChecksums, BlockReader.ChunkListener onChunkSent, DataOutputStream out) throws IOException {
         long size = file.facts().sizeBytes();
         out.writeLong(size);
         out.writeLong(file.inode().modifiedNanos());
         Checksum total = Checksum.ZERO;
         try (OpenFile content = OpenFile.openForReading(file)) {
             long data = BlockReader.nextDataChunk(content, 0);
-            Checksum[] theirs = new Checksum[0];
+            Checksum[] targetWindow = new Checksum[0];
             for (long position = 0; position < size; position += BlockReader.CHUNK_BYTES) {
                 // The target empties a small file.
                 if (position % BlockReader.WINDOW_BYTES == 0 && size > BlockReader.CHUNK_BYTES) {
                     BlockReader.checkInterrupt();
-                    theirs = windows.windowAt(position);
+                    targetWindow = targetChecksums.windowAt(position);
                 }
                 int bytes = (int) Math.min(BlockReader.CHUNK_BYTES, size - position);
                 data = data < position ? BlockReader.nextDataChunk(content, position) : data;
-                if (data > position && theirs.length == 0) {
+                if (data > position && targetWindow.length == 0) {
                     continue;
                 }
                 if (data > position) {
-                    blocks.sums.fill((byte) 0);
+                    blocks.checksums.fill((byte) 0);
                 } else {
                     total = total.plus(blocks.read(content, position, bytes));
                 }
-                if (sendChangedBlocks(position, bytes, theirs, out)) {
-                    sent.accept(position, bytes);
+                if (sendChangedBlocks(position, bytes, targetWindow, out)) {
+                    onChunkSent.accept(position, bytes);
                 }
             }
         }
@@ -58,14 +58,14 @@ final class PatchSender {
         return total;
     }
 
-    private boolean sendChangedBlocks(long position, int bytes, Checksum[] theirs, DataOutputStream out) throws IOException {
+    private boolean sendChangedBlocks(long position, int bytes, Checksum[] targetWindow, DataOutputStream out) throws IOException {
         int first = (int) (position % BlockReader.WINDOW_BYTES / BlockReader.BLOCK_BYTES);
         int count = (int) BlockReader.blockCount(bytes);
         boolean isSent = false;
         for (int start = 0; start < count; ) {
-            int change = classifyBlock(start, theirs, first);
+            int change = classifyBlock(start, targetWindow, first);
             int end = start + 1;
-            while (end < count && classifyBlock(end, theirs, first) == change) {
+            while (end < count && classifyBlock(end, targetWindow, first) == change) {
                 end++;
             }
             if (change != PatchReceiver.END) {
@@ -75,8 +75,8 @@ final class PatchSender {
                 out.writeLong(position + offset);
                 out.writeInt(length);
                 if (change == PatchReceiver.DATA) {
-                    MemorySegment.copy(blocks.chunk, JAVA_BYTE, offset, blocks.piece, 0, length);
-                    out.write(blocks.piece, 0, length);
+                    MemorySegment.copy(blocks.chunk, JAVA_BYTE, offset, blocks.streamBuffer, 0, length);
+                    out.write(blocks.streamBuffer, 0, length);
                 }
                 isSent = true;
             }
@@ -87,10 +87,10 @@ final class PatchSender {
 
     /// What a block of the chunk needs: `DATA`, `HOLE`, or `END` for nothing.
     private int classifyBlock(int index, Checksum[] window, int first) {
-        Checksum theirs = window.length == 0 ? Checksum.ZERO : window[first + index];
-        Checksum sum = Checksum.at(blocks.sums, index);
-        return sum.equals(theirs)
+        Checksum targetChecksum = window.length == 0 ? Checksum.ZERO : window[first + index];
+        Checksum checksum = Checksum.at(blocks.checksums, index);
+        return checksum.equals(targetChecksum)
                 ? PatchReceiver.END
-                : sum.equals(Checksum.ZERO) ? PatchReceiver.HOLE : PatchReceiver.DATA;
+                : checksum.equals(Checksum.ZERO) ? PatchReceiver.HOLE : PatchReceiver.DATA;
     }
 }

@@ -26,9 +26,9 @@ import java.util.stream.Stream;
 record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
     private static final System.Logger LOG = System.getLogger(PipedProgram.class.getName());
     private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-    private static final int LONGEST_COMPLAINT = 600;
+    private static final int STDERR_BYTES_MAX = 600;
     /// The line tells that the program's death is arranged. It gets no input before, so it writes nothing.
-    private static final List<String> BOUND = List.of(
+    private static final List<String> DIE_WITH_PARENT_PREFIX = List.of(
             "setpriv",
             "--pdeathsig",
             "KILL",
@@ -46,22 +46,22 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
 
     /// Returns when both programs have ended.
     ///
-    /// @param arrived hears the number of bytes of each piece from the other side
-    void run(TransferConnection wire, LongConsumer arrived) throws IOException, InterruptedException {
-        run(wire, arrived, false);
+    /// @param onReceived hears the number of bytes of each piece from the other side
+    void run(TransferConnection wire, LongConsumer onReceived) throws IOException, InterruptedException {
+        run(wire, onReceived, false);
     }
 
     /// As [#run(TransferConnection, LongConsumer)], but the wire stays usable if the program fails, unless a disk
     /// is full.
     ///
     /// @return why the program failed; empty if it did not
-    String tryRun(TransferConnection wire, LongConsumer arrived) throws IOException, InterruptedException {
-        return run(wire, arrived, true);
+    String tryRun(TransferConnection wire, LongConsumer onReceived) throws IOException, InterruptedException {
+        return run(wire, onReceived, true);
     }
 
-    private String run(TransferConnection wire, LongConsumer arrived, boolean mayFail) throws IOException, InterruptedException {
+    private String run(TransferConnection wire, LongConsumer onReceived, boolean mayFail) throws IOException, InterruptedException {
         wire.out.flush();
-        List<String> line = new ArrayList<>(BOUND);
+        List<String> line = new ArrayList<>(DIE_WITH_PARENT_PREFIX);
         line.addAll(command);
         var builder = new ProcessBuilder(line);
         builder.environment().clear();
@@ -69,19 +69,19 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         Process process = builder.start();
         List<Thread> threads = new ArrayList<>();
         try {
-            var complaint = new FutureTask<>(() -> readStderr(process.getErrorStream()));
+            var stderrReader = new FutureTask<>(() -> readStderr(process.getErrorStream()));
             var output = new FutureTask<>(() -> forwardStdout(process.getInputStream(), wire));
-            var input = new FutureTask<>(() -> forwardToStdin(wire, process, arrived));
-            threads.add(startPipeThread(complaint));
+            var input = new FutureTask<>(() -> forwardToStdin(wire, process, onReceived));
+            threads.add(startPipeThread(stderrReader));
             boolean hasStarted = process.getInputStream().read() >= 0;
             if (hasStarted) {
                 threads.add(startPipeThread(output));
                 threads.add(startPipeThread(input));
             }
             int status = process.waitFor();
-            String said = complaint.get();
-            String failure = "%s failed with status %d: %s".formatted(name, status, said);
-            if (!hasStarted || (status != 0 && DiskSpacePolicy.isDiskFullMessage(said)) || (!mayFail && !harmless.contains(status))) {
+            String stderr = stderrReader.get();
+            String failure = "%s failed with status %d: %s".formatted(name, status, stderr);
+            if (!hasStarted || (status != 0 && DiskSpacePolicy.isDiskFullMessage(stderr)) || (!mayFail && !harmless.contains(status))) {
                 throw new IOException(failure);
             }
             output.get();
@@ -117,7 +117,7 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
 
     private static String readStderr(InputStream errors) throws IOException {
         try (errors) {
-            byte[] first = errors.readNBytes(LONGEST_COMPLAINT);
+            byte[] first = errors.readNBytes(STDERR_BYTES_MAX);
             errors.transferTo(OutputStream.nullOutputStream());
             return TransferConnection.printable(first);
         }
@@ -135,13 +135,13 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         return true;
     }
 
-    private static boolean forwardToStdin(TransferConnection wire, Process process, LongConsumer arrived) throws IOException {
+    private static boolean forwardToStdin(TransferConnection wire, Process process, LongConsumer onReceived) throws IOException {
         byte[] piece = new byte[TransferConnection.FRAME_BYTES];
         OutputStream input = process.getOutputStream();
         try {
             for (int length = TransferConnection.readLength(wire.in, piece.length); length > 0; ) {
                 wire.in.readFully(piece, 0, length);
-                arrived.accept(length);
+                onReceived.accept(length);
                 int count = length;
                 ignoreBrokenPipe(() -> {
                     input.write(piece, 0, count);
@@ -160,9 +160,9 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
     }
 
     /// A program that has stopped reading tells the reason with its status.
-    private static void ignoreBrokenPipe(StdinOperation writing) {
+    private static void ignoreBrokenPipe(StdinOperation operation) {
         try {
-            writing.run();
+            operation.run();
         } catch (IOException ended) {
             LOG.log(Level.DEBUG, () -> "program of a copy takes no more input reason=" + ended.getMessage());
         }

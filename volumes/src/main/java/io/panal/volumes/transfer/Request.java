@@ -23,7 +23,7 @@ enum Request {
     /// Name those that have not changed since, and leave out the ones that I then name.
     SKIP(10);
 
-    static final int VERSION = 2;
+    static final int PROTOCOL_VERSION = 2;
 
     private final int code;
 
@@ -38,7 +38,7 @@ enum Request {
     static Request read(TransferConnection wire) throws IOException {
         int code = wire.in.readUnsignedByte();
         return Stream.of(values())
-                .filter(each -> each.code == code)
+                .filter(request -> request.code == code)
                 .findFirst()
                 .orElseThrow(() -> new IOException("the source sent the unknown request " + code));
     }

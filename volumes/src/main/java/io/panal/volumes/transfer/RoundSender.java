@@ -19,7 +19,7 @@ import java.util.function.Function;
 
 /// The source's side of one round of a standby; [StandbyCopy] is the other. The socket's closing cancels it.
 public final class RoundSender {
-    static final int VERSION = 1;
+    static final int PROTOCOL_VERSION = 1;
 
     private static final System.Logger LOG = System.getLogger(RoundSender.class.getName());
     private static final int VOLUMES_MAX = 1000;
@@ -35,7 +35,7 @@ public final class RoundSender {
     private final TransferConnection wire;
     private final Source source;
     private Duration capturedAfter = Duration.ZERO;
-    private Duration paused = Duration.ZERO;
+    private Duration totalPause = Duration.ZERO;
 
     /// What a round needs of its node.
     public interface Source {
@@ -85,7 +85,7 @@ public final class RoundSender {
         LOG.log(
                 Level.DEBUG,
                 () -> "round of a standby sent bytes=%d pause=%s took=%s"
-                        .formatted(sender.wire.sentBytes(), sender.paused, sender.age.elapsed()));
+                        .formatted(sender.wire.sentBytes(), sender.totalPause, sender.age.elapsed()));
     }
 
     private void run(BlockReader blocks) throws IOException, InterruptedException {
@@ -113,14 +113,14 @@ public final class RoundSender {
             wire.out.writeBoolean(top.isFilled());
         }
         wire.out.writeLong(capturedAfter.toMillis());
-        wire.out.writeLong(paused.toMillis());
+        wire.out.writeLong(totalPause.toMillis());
         wire.out.flush();
         wire.in.readBoolean();
     }
 
     /// @return whether the standby has a whole copy of each volume
     private boolean begin(BlockReader blocks) throws IOException, InterruptedException {
-        if (wire.in.readInt() != VERSION) {
+        if (wire.in.readInt() != PROTOCOL_VERSION) {
             throw new CopyRefusedException("the two nodes keep standbys in different ways: upgrade Panal on the older");
         }
         Rsync.requireInstalled("source");
@@ -137,8 +137,8 @@ public final class RoundSender {
             }
             Path stored = place.scratch().resolve("sums");
             OpenFile.FileSystem fileSystem = new VolumeTree(place.data()).fileSystem();
-            ChecksumStore sums = ChecksumStore.open(stored, blocks);
-            parts.add(new RoundVolume(place, sums, new StandbyRoundScanner(fileSystem, sums, blocks, memory)));
+            ChecksumStore checksums = ChecksumStore.open(stored, blocks);
+            parts.add(new RoundVolume(place, checksums, new StandbyRoundScanner(fileSystem, checksums, blocks, memory)));
             parts.getLast().scanner().readStandbyListing(wire.in);
         }
         return isWhole;
@@ -221,7 +221,7 @@ public final class RoundSender {
             source.awaitPausePermission();
             Pause pause = source.runWhileFrozen(
                     parts.stream().map(part -> part.place().data()).toList(), work);
-            paused = paused.plus(pause.length());
+            totalPause = totalPause.plus(pause.length());
             if (!pause.isDisturbed()) {
                 return;
             }

@@ -13,11 +13,11 @@ import java.util.Set;
 /// are patched before, so in the first pass it skips them, and in the last it only sets their attributes.
 final class Rsync {
     /// In the place of ssh: joins the client to the descriptors 3 and 4, which are our pipes.
-    private static final String CLIENT = """
+    private static final String CLIENT_SCRIPT = """
             exec rsync -e 'sh -c "exec 5<&0; cat <&5 >&4 & exec cat <&3"' "$@" 3<&0 4>&1 1>&2 </dev/null
             """;
     /// Files vanish or change their kind while the service runs.
-    private static final Set<Integer> HARMLESS_WHILE_RUNNING = Set.of(0, 23, 24);
+    private static final Set<Integer> FIRST_PASS_EXIT_STATUSES = Set.of(0, 23, 24);
 
     private Rsync() {}
 
@@ -31,7 +31,7 @@ final class Rsync {
     }
 
     static PipedProgram senderProgram(Pass pass, Path root, VolumeTree tree) throws IOException {
-        List<String> command = new ArrayList<>(List.of("sh", "-c", CLIENT, "sh", "-aHAXXSW"));
+        List<String> command = new ArrayList<>(List.of("sh", "-c", CLIENT_SCRIPT, "sh", "-aHAXXSW"));
         command.addAll(List.of("--filter=+x user.*", "--filter=+x security.capability", "--filter=-x *"));
         // The target deletes nothing that is excluded.
         tree.skipped().forEach(path -> command.add("--filter=- %s/*".formatted(path.isEmpty() ? "" : "/" + path)));
@@ -64,6 +64,6 @@ final class Rsync {
     }
 
     private static Set<Integer> acceptedExitStatuses(Pass pass) {
-        return pass == Pass.FIRST ? HARMLESS_WHILE_RUNNING : Set.of(0);
+        return pass == Pass.FIRST ? FIRST_PASS_EXIT_STATUSES : Set.of(0);
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 /// @param mountOptions the options for `/data`
 /// @param capabilities all that the program keeps, as setpriv(1) names them
 record Sandbox(Path root, Path data, String mountOptions, String capabilities) {
-    private static final List<String> PROGRAMS = List.of("usr", "bin", "sbin", "lib", "lib64");
+    private static final List<String> SYSTEM_DIRECTORIES = List.of("usr", "bin", "sbin", "lib", "lib64");
     private static final String SCRIPT = """
             root=$1 data=$2 options=$3 capabilities=$4
             shift 4
@@ -24,7 +24,7 @@ record Sandbox(Path root, Path data, String mountOptions, String capabilities) {
             done
             mount -n --bind -o "$options,nodev,nosuid,noexec" "$data" "$root/data"
             exec chroot "$root" setpriv --no-new-privs --inh-caps=-all "--bounding-set=-all,$capabilities" "$@"
-            """.formatted(String.join(" ", PROGRAMS));
+            """.formatted(String.join(" ", SYSTEM_DIRECTORIES));
 
     /// For reading a volume whose container may swap links in.
     static Sandbox forReading(Path root, Path data) {
@@ -39,12 +39,12 @@ record Sandbox(Path root, Path data, String mountOptions, String capabilities) {
     /// The command line that runs `command` inside.
     List<String> wrapCommand(List<String> command) throws IOException {
         Files.createDirectories(root.resolve("data"));
-        Path nothing = Files.createDirectories(root.resolve("dev")).resolve("null");
-        if (!Files.exists(nothing)) {
+        Path devNull = Files.createDirectories(root.resolve("dev")).resolve("null");
+        if (!Files.exists(devNull)) {
             // A shell reads it for a command in the background.
-            Files.createFile(nothing);
+            Files.createFile(devNull);
         }
-        for (String name : PROGRAMS) {
+        for (String name : SYSTEM_DIRECTORIES) {
             Path host = Path.of("/", name);
             if (!Files.isSymbolicLink(host)) {
                 Files.createDirectories(root.resolve(name));

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 final class SpaceMeter {
     static final int BUFFER_BYTES = 64 << 10;
 
-    private static final int STEP_BYTES = 1 << 20;
+    private static final int CHECK_INTERVAL_BYTES = 1 << 20;
 
     private final DiskSpacePolicy space;
     private final Path directory;
@@ -28,10 +28,10 @@ final class SpaceMeter {
 
     void add(long bytes) throws IOException {
         uncheckedBytes += bytes;
-        if (uncheckedBytes >= STEP_BYTES) {
+        if (uncheckedBytes >= CHECK_INTERVAL_BYTES) {
             uncheckedBytes = 0;
-            if (disk.getUsableSpace() - STEP_BYTES < space.reserveBytes(disk)) {
-                space.requireRoom(directory, STEP_BYTES);
+            if (disk.getUsableSpace() - CHECK_INTERVAL_BYTES < space.reserveBytes(disk)) {
+                space.requireRoom(directory, CHECK_INTERVAL_BYTES);
             }
         }
     }

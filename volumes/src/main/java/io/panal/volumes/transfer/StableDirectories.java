@@ -32,9 +32,9 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
     static final int ENTRIES_MIN = 1000;
 
     private static final int ENTRIES_OF_DIRECTORY_MIN = 16;
-    private static final int MOST = 4000;
+    private static final int DIRECTORIES_MAX = 4000;
     /// rsync gets these paths as patterns on its command line.
-    private static final Pattern PLAIN = Pattern.compile("[\\w./ @+=-]{0,200}");
+    private static final Pattern SAFE_PATH = Pattern.compile("[\\w./ @+=-]{0,200}");
 
     /// @param content the sum of all that is below a directory, as in [VolumeTree#checksum]
     /// @param version changes with any change in or to the directory
@@ -73,11 +73,11 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         }
     }
 
-    static StableDirectories scan(VolumeTree tree, EntryHasher reading) throws IOException {
-        return scan(tree, reading, false);
+    static StableDirectories scan(VolumeTree tree, EntryHasher hasher) throws IOException {
+        return scan(tree, hasher, false);
     }
 
-    private static StableDirectories scan(VolumeTree tree, EntryHasher reading, boolean isOnlyForVersions) throws IOException {
+    private static StableDirectories scan(VolumeTree tree, EntryHasher hasher, boolean isOnlyForVersions) throws IOException {
         Map<String, DirectoryChecksums> found = new HashMap<>();
         Deque<OpenDirectory> open = new ArrayDeque<>();
         BiConsumer<byte[], FileHandle.Inode> files = (path, inode) ->
@@ -85,13 +85,13 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         tree.walk(
                 (path, file) -> {
                     // A file's other names may be outside the directory.
-                    Optional<Checksum> sum =
+                    Optional<Checksum> checksum =
                             !file.facts().isDirectory() && file.inode().links() > 1
                                     ? Optional.empty()
-                                    : reading.checksumOf(path, file);
-                    add(path, file.inode(), sum, open, found);
+                                    : hasher.checksumOf(path, file);
+                    add(path, file.inode(), checksum, open, found);
                     if (file.facts().isDirectory()) {
-                        open.push(new OpenDirectory(path, version(file.inode()), sum.isPresent()));
+                        open.push(new OpenDirectory(path, version(file.inode()), checksum.isPresent()));
                     }
                 },
                 isOnlyForVersions ? Optional.of(files) : Optional.empty());
@@ -116,11 +116,11 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         OpenDirectory left = open.pop();
         String path = new String(left.path, ISO_8859_1);
         // The last places are kept for large directories, which come after all that they contain.
-        long least = found.size() < MOST / 2 ? ENTRIES_OF_DIRECTORY_MIN : ENTRIES_MIN;
+        long least = found.size() < DIRECTORIES_MAX / 2 ? ENTRIES_OF_DIRECTORY_MIN : ENTRIES_MIN;
         if (left.isSettled
                 && left.entries >= least
-                && found.size() < MOST
-                && PLAIN.matcher(path).matches()) {
+                && found.size() < DIRECTORIES_MAX
+                && SAFE_PATH.matcher(path).matches()) {
             found.put(path, new DirectoryChecksums(left.content, left.version));
         }
         if (!open.isEmpty()) {
@@ -141,12 +141,12 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
             return this;
         }
         Map<String, DirectoryChecksums> now = scan(tree, (_, _) -> Optional.of(Checksum.ZERO), true).byPath();
-        Map<String, DirectoryChecksums> still = new HashMap<>(byPath);
-        still.entrySet()
-                .removeIf(each -> Optional.ofNullable(now.get(each.getKey()))
-                        .filter(sums -> sums.version().equals(each.getValue().version()))
+        Map<String, DirectoryChecksums> unchanged = new HashMap<>(byPath);
+        unchanged.entrySet()
+                .removeIf(entry -> Optional.ofNullable(now.get(entry.getKey()))
+                        .filter(checksums -> checksums.version().equals(entry.getValue().version()))
                         .isEmpty());
-        return new StableDirectories(still);
+        return new StableDirectories(unchanged);
     }
 
     /// The outermost of those that have the same content on the other side.
@@ -177,20 +177,20 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
 
     void write(DataOutputStream out) throws IOException {
         out.writeInt(byPath.size());
-        for (var each : byPath.entrySet()) {
-            FileEntry.writePath(out, each.getKey());
-            each.getValue().content().write(out);
-            each.getValue().version().write(out);
+        for (var entry : byPath.entrySet()) {
+            FileEntry.writePath(out, entry.getKey());
+            entry.getValue().content().write(out);
+            entry.getValue().version().write(out);
         }
     }
 
     static StableDirectories read(DataInputStream in) throws IOException {
         Map<String, DirectoryChecksums> found = new HashMap<>();
-        for (int left = TransferConnection.readLength(in, MOST); left > 0; left--) {
+        for (int left = TransferConnection.readLength(in, DIRECTORIES_MAX); left > 0; left--) {
             String path = FileEntry.readPath(in);
-            var sums = new DirectoryChecksums(Checksum.read(in), Checksum.read(in));
-            if (PLAIN.matcher(path).matches()) {
-                found.put(path, sums);
+            var checksums = new DirectoryChecksums(Checksum.read(in), Checksum.read(in));
+            if (SAFE_PATH.matcher(path).matches()) {
+                found.put(path, checksums);
             }
         }
         return new StableDirectories(found);

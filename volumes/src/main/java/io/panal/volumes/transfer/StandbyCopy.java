@@ -31,11 +31,11 @@ import java.util.function.Function;
 /// Only one thread at a time may change it; any may ask.
 public final class StandbyCopy {
     private static final System.Logger LOG = System.getLogger(StandbyCopy.class.getName());
-    private static final String MARK = "standby";
+    private static final String MARKER_FILE = "standby";
 
-    private final DurableFile file;
-    private final Function<String, Path> places;
-    private final Runnable stepped;
+    private final DurableFile stateFile;
+    private final Function<String, Path> directoryOfVolume;
+    private final Runnable afterStep;
 
     /// The last whole round.
     ///
@@ -49,28 +49,29 @@ public final class StandbyCopy {
     /// @param volumes also those that have left the group, whose copies stay as they are
     /// @param isApplied false while the journals of the round's volumes count
     record State(Round round, Map<String, RootDirectory> volumes, boolean isApplied) {
-        State withJournalsApplied(Collection<String> whole) {
+        State withJournalsApplied(Collection<String> completeVolumes) {
             Map<String, RootDirectory> kept = new TreeMap<>(volumes);
-            kept.keySet().retainAll(whole);
+            kept.keySet().retainAll(completeVolumes);
             return new State(round, kept, true);
         }
     }
 
-    /// @param places the directory of each volume, in which its copy is `_data`; all on the file system of `state`
-    public StandbyCopy(Path state, Function<String, Path> places) {
-        this(state, places, () -> {});
+    /// @param directoryOfVolume the directory of each volume, in which its copy is `_data`; all on the file system
+    /// of `state`
+    public StandbyCopy(Path state, Function<String, Path> directoryOfVolume) {
+        this(state, directoryOfVolume, () -> {});
     }
 
-    /// @param stepped called after each change on the disk
-    StandbyCopy(Path state, Function<String, Path> places, Runnable stepped) {
-        this.file = new DurableFile(state);
-        this.places = places;
-        this.stepped = stepped;
+    /// @param afterStep called after each change on the disk
+    StandbyCopy(Path state, Function<String, Path> directoryOfVolume, Runnable afterStep) {
+        this.stateFile = new DurableFile(state);
+        this.directoryOfVolume = directoryOfVolume;
+        this.afterStep = afterStep;
     }
 
     /// Whether a directory belongs to a standby, whole or not.
     public static boolean isStandbyDirectory(Path place) {
-        return Files.exists(place.resolve(MARK));
+        return Files.exists(place.resolve(MARKER_FILE));
     }
 
     /// Returns whether the files are still those of the last round, also after the directory has become a volume.
@@ -80,18 +81,18 @@ public final class StandbyCopy {
 
     /// Makes a directory no standby any more, as before it is deleted.
     public static void unmark(Path place) throws IOException {
-        new DurableFile(place.resolve(MARK)).remove();
+        new DurableFile(place.resolve(MARKER_FILE)).remove();
     }
 
     private State readState() throws IOException {
-        return file.load()
+        return stateFile.load()
                 .map(bytes -> Codec.JSON.read(bytes, State.class))
                 .orElseGet(() -> new State(new Round(0, List.of(), Duration.ZERO, Duration.ZERO), Map.of(), true));
     }
 
     private void save(State state) throws IOException {
-        file.save(Codec.JSON.write(state));
-        stepped.run();
+        stateFile.save(Codec.JSON.write(state));
+        afterStep.run();
     }
 
     public Round lastRound() throws IOException {
@@ -111,7 +112,7 @@ public final class StandbyCopy {
         State state = readState();
         Set<String> whole = new TreeSet<>();
         for (var volume : state.volumes().entrySet()) {
-            Path place = places.apply(volume.getKey());
+            Path place = directoryOfVolume.apply(volume.getKey());
             Path data = place.resolve("_data");
             if (isStandbyDirectory(place)
                     && Files.isDirectory(data)
@@ -162,17 +163,17 @@ public final class StandbyCopy {
             save(readState().withJournalsApplied(whole));
         }
         State state = readState();
-        wire.out.writeInt(RoundSender.VERSION);
+        wire.out.writeInt(RoundSender.PROTOCOL_VERSION);
         wire.out.writeInt(volumes.size());
         for (String volume : volumes) {
-            Path place = places.apply(volume);
+            Path place = directoryOfVolume.apply(volume);
             wire.out.writeUTF(volume);
             wire.out.writeBoolean(whole.contains(volume));
             wire.out.flush();
             if (!whole.contains(volume)) {
-                new DurableFile(place.resolve(MARK)).write(new byte[0]);
+                new DurableFile(place.resolve(MARKER_FILE)).write(new byte[0]);
                 VolumeReceiver.seed(wire, place, blocks);
-                stepped.run();
+                afterStep.run();
             }
             var journal = new Journal(place, blocks);
             journals.put(volume, journal);
@@ -184,17 +185,17 @@ public final class StandbyCopy {
     private State receiveChanges(long round, TransferConnection wire, Map<String, Journal> journals, Stopwatch age) throws IOException {
         while (wire.in.readBoolean()) {
             for (Journal journal : journals.values()) {
-                journal.receive(wire, stepped);
+                journal.receive(wire, afterStep);
             }
         }
         Map<String, RootDirectory> tops = new TreeMap<>(readState().volumes());
         long growthBytes = 0;
         for (var journal : journals.entrySet()) {
-            journal.getValue().receive(wire, stepped);
+            journal.getValue().receive(wire, afterStep);
             tops.put(journal.getKey(), new RootDirectory(wire.in.readLong(), wire.in.readBoolean()));
             growthBytes += journal.getValue().seal();
         }
-        DiskSpacePolicy.OF_STANDBY.requireRoom(file.path(), growthBytes);
+        DiskSpacePolicy.OF_STANDBY.requireRoom(stateFile.path(), growthBytes);
         var made = new Round(
                 round,
                 List.copyOf(journals.keySet()),
@@ -216,8 +217,8 @@ public final class StandbyCopy {
         State state = readState();
         for (var journal : journals.entrySet()) {
             if (!state.isApplied() && state.round().volumes().contains(journal.getKey())) {
-                journal.getValue().replay(stepped);
-                new StandbyFingerprint(places.apply(journal.getKey())).save();
+                journal.getValue().replay(afterStep);
+                new StandbyFingerprint(directoryOfVolume.apply(journal.getKey())).save();
             } else {
                 journal.getValue().abandon();
             }
@@ -235,7 +236,7 @@ public final class StandbyCopy {
 
     private void clear(String volume, Journal journal, State state) throws IOException {
         journal.clear(state.volumes().getOrDefault(volume, new RootDirectory(0, false)).modifiedNanos());
-        stepped.run();
+        afterStep.run();
     }
 
     /// Ends the round that a crash has left.
@@ -246,7 +247,7 @@ public final class StandbyCopy {
                 // A killed daemon's commit may not be on the disk yet.
                 sync();
                 for (String volume : completeVolumes()) {
-                    journals.put(volume, new Journal(places.apply(volume), blocks));
+                    journals.put(volume, new Journal(directoryOfVolume.apply(volume), blocks));
                 }
                 finishJournals(journals);
             } finally {
@@ -266,7 +267,7 @@ public final class StandbyCopy {
                 throw failure;
             }
             LOG.log(Level.WARNING, () -> "standby is damaged, and is copied again reason=" + failure.getMessage());
-            file.remove();
+            stateFile.remove();
         }
     }
 
@@ -279,8 +280,8 @@ public final class StandbyCopy {
             recover();
             runUninterruptibly(() -> {
                 for (String volume : completeVolumes()) {
-                    new StandbyFingerprint(places.apply(volume)).verify();
-                    Subvolumes.delete(places.apply(volume).resolve("incoming"));
+                    new StandbyFingerprint(directoryOfVolume.apply(volume)).verify();
+                    Subvolumes.delete(directoryOfVolume.apply(volume).resolve("incoming"));
                 }
                 sync();
             });
@@ -290,10 +291,10 @@ public final class StandbyCopy {
     }
 
     private void sync() throws IOException {
-        try (OpenFile open = OpenFile.directory(file.path().resolveSibling(""))) {
+        try (OpenFile open = OpenFile.directory(stateFile.path().resolveSibling(""))) {
             open.syncFileSystem();
         }
-        stepped.run();
+        afterStep.run();
     }
 
     private interface DiskOperation {

@@ -40,10 +40,10 @@ record StandbyFingerprint(Path place) {
 
     private byte[] computeChecksum() throws IOException {
         Checksum[] total = {Checksum.ZERO};
-        new VolumeTree(place.resolve("_data"), Set.of(Journal.STAGE))
+        new VolumeTree(place.resolve("_data"), Set.of(Journal.STAGING_DIRECTORY))
                 .walk(
                         (path, _) -> {
-                            if (!new String(path, ISO_8859_1).equals(Journal.STAGE)) {
+                            if (!new String(path, ISO_8859_1).equals(Journal.STAGING_DIRECTORY)) {
                                 total[0] = total[0].plus(Checksum.of(path));
                             }
                         },

@@ -32,19 +32,19 @@ final class StandbyRoundScanner {
 
     private final Map<String, StandbyPath> names = new HashMap<>();
     /// The standby's large files by their attributes, which a new name does not change.
-    private final Map<Checksum, StandbyFile> large = new HashMap<>();
+    private final Map<Checksum, StandbyFile> largeFilesByAttributes = new HashMap<>();
 
     private final Map<Long, StandbyFile> byInode = new HashMap<>();
     private final OpenFile.FileSystem fileSystem;
-    private final ChecksumStore sums;
+    private final ChecksumStore checksums;
     private final BlockReader blocks;
     private final PatchSender patches;
     private final MemoryAccount.Claim memory;
     /// The memory of the latest scan, whose lists the next one replaces.
     private long scanBytes;
 
-    private int staged;
-    private int scans;
+    private int stagedCount;
+    private int scanNumber;
     private boolean isPatched;
 
     /// A file of the standby, as it will be after the changes so far.
@@ -55,11 +55,11 @@ final class StandbyRoundScanner {
         private Checksum attributes = Checksum.ZERO;
         private Checksum content = Checksum.ZERO;
         /// The last scan that has met its original; 0 while it has none.
-        private int scan;
+        private int lastSeenScan;
         /// Its original's ctime, if each change shows in that.
-        private long watchedNanos = Long.MIN_VALUE;
+        private long trustedCtimeNanos = Long.MIN_VALUE;
         /// What a patched file gets at the end.
-        private Optional<Attributes> unfinished = Optional.empty();
+        private Optional<Attributes> pendingAttributes = Optional.empty();
 
         StandbyFile(int kind, String path) {
             this.kind = kind;
@@ -76,7 +76,7 @@ final class StandbyRoundScanner {
         private final String path;
         private final StandbyFile copy;
         /// The last scan that has met it.
-        private int scan;
+        private int lastSeenScan;
 
         StandbyPath(String path, StandbyFile copy) {
             this.path = path;
@@ -86,9 +86,9 @@ final class StandbyRoundScanner {
 
     private record Directory(String path, Attributes attributes, boolean isNew, boolean isInPlace) {}
 
-    StandbyRoundScanner(OpenFile.FileSystem fileSystem, ChecksumStore sums, BlockReader blocks, MemoryAccount.Claim memory) {
+    StandbyRoundScanner(OpenFile.FileSystem fileSystem, ChecksumStore checksums, BlockReader blocks, MemoryAccount.Claim memory) {
         this.fileSystem = fileSystem;
-        this.sums = sums;
+        this.checksums = checksums;
         this.blocks = blocks;
         this.memory = memory;
         this.patches = new PatchSender(blocks);
@@ -96,29 +96,29 @@ final class StandbyRoundScanner {
 
     /// Reads what [Journal#begin] wrote.
     void readStandbyListing(DataInputStream in) throws IOException {
-        Map<Long, StandbyFile> theirs = new HashMap<>();
+        Map<Long, StandbyFile> filesByStandbyInode = new HashMap<>();
         while (in.readBoolean()) {
             FileEntry entry = FileEntry.read(in);
             memory.take(NAME_BYTES + entry.path().length());
-            StandbyFile copy = theirs.computeIfAbsent(entry.inode(), _ -> new StandbyFile(entry.kind(), entry.path()));
+            StandbyFile copy = filesByStandbyInode.computeIfAbsent(entry.inode(), _ -> new StandbyFile(entry.kind(), entry.path()));
             copy.sizeBytes = entry.sizeBytes();
             copy.attributes = entry.metadata().checksum();
             copy.content = entry.content().orElse(Checksum.ZERO);
             names.put(entry.path(), new StandbyPath(entry.path(), copy));
             if (copy.isLarge()) {
-                large.put(copy.attributes, copy);
+                largeFilesByAttributes.put(copy.attributes, copy);
             }
         }
     }
 
     /// @param responses the standby's, while the tasks run; empty for a tree that holds still
     Scan scan(VolumeTree tree, DataOutputStream out, Optional<DataInputStream> responses) throws IOException {
-        scans++;
+        scanNumber++;
         memory.recycle(scanBytes);
         scanBytes = 0;
         var scan = new Scan(tree, out, responses);
         try {
-            tree.walk(scan::visit, scans == 1 ? Optional.empty() : Optional.of(scan::visitIfChanged));
+            tree.walk(scan::visit, scanNumber == 1 ? Optional.empty() : Optional.of(scan::visitIfChanged));
         } catch (UncheckedIOException failed) {
             throw Objects.requireNonNull(failed.getCause());
         }
@@ -137,7 +137,7 @@ final class StandbyRoundScanner {
         private final DataOutputStream out;
         private final Optional<DataInputStream> responses;
         private Checksum version = Checksum.ZERO;
-        private boolean isWatched = true;
+        private boolean areCtimesReliable = true;
         private long entries;
 
         private Scan(VolumeTree tree, DataOutputStream out, Optional<DataInputStream> responses) {
@@ -148,7 +148,7 @@ final class StandbyRoundScanner {
 
         /// Two scans with the same version show the volume as it was between them. Empty if a file is too young.
         Optional<Checksum> version() {
-            return isWatched ? Optional.of(version) : Optional.empty();
+            return areCtimesReliable ? Optional.of(version) : Optional.empty();
         }
 
         /// Checks that no file has changed since this scan met it.
@@ -174,11 +174,11 @@ final class StandbyRoundScanner {
             try {
                 String path = internPath(bytes);
                 StandbyFile copy = byInode.get(inode.number());
-                if (copy != null && copy.watchedNanos == inode.changedNanos()) {
+                if (copy != null && copy.trustedCtimeNanos == inode.changedNanos()) {
                     planLink(path, copy, recordPath(path, inode));
                     return;
                 }
-                isWatched = false;
+                areCtimesReliable = false;
                 Optional<FileHandle> found = tree.find(path);
                 if (found.isPresent()) {
                     try (FileHandle file = found.get()) {
@@ -205,7 +205,7 @@ final class StandbyRoundScanner {
 
         /// @return what the standby has under this name
         private Optional<StandbyFile> recordPath(String path, FileHandle.Inode inode) throws IOException {
-            if (path.equals(Journal.STAGE)) {
+            if (path.equals(Journal.STAGING_DIRECTORY)) {
                 throw new CopyRefusedException(
                         "a standby needs the name %s for itself: rename that in the volume".formatted(path));
             }
@@ -215,7 +215,7 @@ final class StandbyRoundScanner {
             if (name == null) {
                 return Optional.empty();
             }
-            name.scan = scans;
+            name.lastSeenScan = scanNumber;
             return Optional.of(name.copy);
         }
 
@@ -224,10 +224,10 @@ final class StandbyRoundScanner {
             Optional<StandbyFile> present = recordPath(path, file.inode());
             if (!file.facts().isDirectory()) {
                 StandbyFile earlier = byInode.get(file.inode().number());
-                planLink(path, earlier != null && earlier.scan == scans ? earlier : syncFile(file, present), present);
+                planLink(path, earlier != null && earlier.lastSeenScan == scanNumber ? earlier : syncFile(file, present), present);
                 return;
             }
-            isWatched &= FileSyncSource.armChangeDetection(file, fileSystem);
+            areCtimesReliable &= FileSyncSource.armChangeDetection(file, fileSystem);
             Attributes attributes = Attributes.of(file);
             chargeMemory(path, DIRECTORY_BYTES + attributes.extendedBytes());
             boolean isNew = present.isEmpty() || present.get().kind != FileEntry.DIRECTORY;
@@ -238,7 +238,7 @@ final class StandbyRoundScanner {
         }
 
         private void planLink(String path, StandbyFile copy, Optional<StandbyFile> present) throws IOException {
-            copy.scan = scans;
+            copy.lastSeenScan = scanNumber;
             if (!present.equals(Optional.of(copy))) {
                 chargeMemory(path, LINK_BYTES);
                 links.put(path, copy);
@@ -248,15 +248,15 @@ final class StandbyRoundScanner {
         /// Makes a file of the standby equal to this one. Sums decide, so a wrong guess only costs time.
         private StandbyFile syncFile(FileHandle file, Optional<StandbyFile> present) throws IOException {
             boolean isFileWatched =
-                    sums.find(file).isPresent() || (responses.isPresent() && FileSyncSource.armChangeDetection(file, fileSystem));
+                    checksums.find(file).isPresent() || (responses.isPresent() && FileSyncSource.armChangeDetection(file, fileSystem));
             Attributes attributes = Attributes.of(file);
-            Checksum described = attributes.checksum();
+            Checksum attributesChecksum = attributes.checksum();
             Optional<StandbyFile> guess = Optional.ofNullable(byInode.get(file.inode().number()))
-                    .or(() -> present.filter(copy -> copy.scan == 0))
-                    .or(() -> Optional.ofNullable(large.get(described)).filter(copy -> copy.scan == 0));
+                    .or(() -> present.filter(copy -> copy.lastSeenScan == 0))
+                    .or(() -> Optional.ofNullable(largeFilesByAttributes.get(attributesChecksum)).filter(copy -> copy.lastSeenScan == 0));
             StandbyFile copy;
             if (guess.isPresent()
-                    && guess.get().attributes.equals(described)
+                    && guess.get().attributes.equals(attributesChecksum)
                     && hasContent(file, guess.get().content)) {
                 copy = guess.get();
             } else if (attributes.sizeBytes() > BlockReader.CHUNK_BYTES) {
@@ -269,12 +269,12 @@ final class StandbyRoundScanner {
                 }
                 writeFinish(copy.path, attributes, copy.content, out);
             }
-            isPatched |= !copy.attributes.equals(described);
-            copy.attributes = described;
-            copy.watchedNanos = isFileWatched ? file.inode().changedNanos() : Long.MIN_VALUE;
-            isWatched &= isFileWatched;
+            isPatched |= !copy.attributes.equals(attributesChecksum);
+            copy.attributes = attributesChecksum;
+            copy.trustedCtimeNanos = isFileWatched ? file.inode().changedNanos() : Long.MIN_VALUE;
+            areCtimesReliable &= isFileWatched;
             if (isFileWatched) {
-                sums.remember(file, copy.content);
+                checksums.remember(file, copy.content);
             }
             byInode.put(file.inode().number(), copy);
             return copy;
@@ -283,7 +283,7 @@ final class StandbyRoundScanner {
         /// False for a large file whose sum is not known: it is read only once, while it is patched.
         private boolean hasContent(FileHandle file, Checksum expected) throws IOException {
             long size = file.facts().sizeBytes();
-            Optional<Checksum> known = file.facts().isRegular() ? sums.find(file) : Optional.of(Checksum.ZERO);
+            Optional<Checksum> known = file.facts().isRegular() ? checksums.find(file) : Optional.of(Checksum.ZERO);
             if (known.isPresent() || size > BlockReader.CHUNK_BYTES) {
                 return known.equals(Optional.of(expected));
             }
@@ -304,50 +304,50 @@ final class StandbyRoundScanner {
         /// The sums of the file's blocks from its last reading are the standby's, if they add up to its sum.
         private StandbyFile patch(FileHandle file, Attributes attributes, Optional<StandbyFile> guess) throws IOException {
             long size = attributes.sizeBytes();
-            sums.forget(file);
-            try (OpenFile row = sums.openChecksumFile(file)) {
-                boolean isKnown =
-                        guess.isPresent() && sums.total(row, Long.MAX_VALUE).equals(guess.get().content);
-                boolean isAsked = guess.isPresent() && !isKnown && responses.isPresent();
-                StandbyFile copy = isKnown || isAsked ? guess.orElseThrow() : create(file, attributes);
+            checksums.forget(file);
+            try (OpenFile checksumFile = checksums.openChecksumFile(file)) {
+                boolean hasValidChecksums =
+                        guess.isPresent() && checksums.total(checksumFile, Long.MAX_VALUE).equals(guess.get().content);
+                boolean asksStandby = guess.isPresent() && !hasValidChecksums && responses.isPresent();
+                StandbyFile copy = hasValidChecksums || asksStandby ? guess.orElseThrow() : create(file, attributes);
                 stage(copy, out);
-                row.resize(isKnown ? BlockReader.checksumBytes(size) : 0);
-                if (isAsked) {
-                    fetchStandbyChecksums(copy, row, size);
+                checksumFile.resize(hasValidChecksums ? BlockReader.checksumBytes(size) : 0);
+                if (asksStandby) {
+                    fetchStandbyChecksums(copy, checksumFile, size);
                 }
                 Change.PATCH.write(out, copy.path);
                 Checksum content = patches.send(
                         file,
-                        position -> sums.readWindow(row, position, size),
-                        (position, bytes) -> sums.store(row, position, bytes),
+                        position -> checksums.readWindow(checksumFile, position, size),
+                        (position, bytes) -> checksums.store(checksumFile, position, bytes),
                         out);
                 isPatched |= !content.equals(copy.content);
                 copy.content = content;
                 copy.sizeBytes = size;
                 memory.take(attributes.extendedBytes());
-                copy.unfinished = Optional.of(attributes);
+                copy.pendingAttributes = Optional.of(attributes);
                 return copy;
             }
         }
 
-        private void fetchStandbyChecksums(StandbyFile copy, OpenFile row, long size) throws IOException {
+        private void fetchStandbyChecksums(StandbyFile copy, OpenFile checksumFile, long size) throws IOException {
             Change.SUMS.write(out, copy.path);
             out.writeLong(size);
             out.flush();
             for (long position = 0; position < size; position += BlockReader.WINDOW_BYTES) {
-                sums.storeWindow(row, position, ChecksumStore.receiveWindow(position, size, responses.orElseThrow()));
+                checksums.storeWindow(checksumFile, position, ChecksumStore.receiveWindow(position, size, responses.orElseThrow()));
             }
         }
 
         /// Sends the names that this scan, the last one, has found. It reads nothing of the volume.
         StandbyCopy.RootDirectory conclude(DataOutputStream to) throws IOException {
             for (StandbyFile copy : byInode.values()) {
-                if (copy.unfinished.isPresent()) {
-                    writeFinish(copy.path, copy.unfinished.get(), copy.content, to);
+                if (copy.pendingAttributes.isPresent()) {
+                    writeFinish(copy.path, copy.pendingAttributes.get(), copy.content, to);
                 }
             }
             for (var name : names.entrySet()) {
-                if (name.getValue().scan != scans) {
+                if (name.getValue().lastSeenScan != scanNumber) {
                     changeName(Change.DELETE, name.getKey(), to);
                 }
             }
@@ -369,7 +369,7 @@ final class StandbyRoundScanner {
                 }
             }
             Change.END.write(to, "");
-            sums.retain(byInode.keySet());
+            checksums.retain(byInode.keySet());
             return new StandbyCopy.RootDirectory(
                     Objects.requireNonNull(directories.get("")).attributes().modifiedNanos(), entries > 1);
         }
@@ -388,12 +388,12 @@ final class StandbyRoundScanner {
     }
 
     private String nextStagingPath() {
-        staged++;
-        return Journal.STAGE + "/" + staged;
+        stagedCount++;
+        return Journal.STAGING_DIRECTORY + "/" + stagedCount;
     }
 
     private void stage(StandbyFile copy, DataOutputStream out) throws IOException {
-        if (!VolumeTree.parent(copy.path).equals(Journal.STAGE)) {
+        if (!VolumeTree.parent(copy.path).equals(Journal.STAGING_DIRECTORY)) {
             String path = nextStagingPath();
             Change.LINK.write(out, path);
             FileEntry.writePath(out, copy.path);

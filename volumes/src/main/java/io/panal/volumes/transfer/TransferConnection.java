@@ -41,13 +41,14 @@ final class TransferConnection {
 
     private static final System.Logger LOG = System.getLogger(TransferConnection.class.getName());
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
-    private static final int DATA = 0;
-    private static final int HEARTBEAT = 1;
-    private static final int DONE = 2;
-    private static final int FAILED = 3;
-    private static final int REFUSED = 4;
-    private static final int LONGEST_MESSAGE = 2000;
-    /// The frames that one side reads, writes and queues at least, its [BlockReader#piece], and its walk's names.
+    private static final int DATA_FRAME = 0;
+    private static final int HEARTBEAT_FRAME = 1;
+    private static final int DONE_FRAME = 2;
+    private static final int FAILED_FRAME = 3;
+    private static final int REFUSED_FRAME = 4;
+    private static final int ERROR_MESSAGE_BYTES_MAX = 2000;
+    /// The frames that one side reads, writes and queues at least, its [BlockReader#streamBuffer], and its walk's
+    /// names.
     private static final int BUFFER_BYTES = 6 * FRAME_BYTES + BlockReader.CHUNK_BYTES;
 
     private static final int QUEUED_FRAMES_MIN = 2;
@@ -61,10 +62,10 @@ final class TransferConnection {
     private final Closeable connection;
     private final Duration timeout;
     private final MemoryOwner owner = MemoryOwner.current();
-    private final ReentrantLock writing = new ReentrantLock();
+    private final ReentrantLock writeLock = new ReentrantLock();
     private final AtomicLong sentBytes = new AtomicLong();
     private final CountDownLatch workEnded = new CountDownLatch(1);
-    private final CompletableFuture<IOException> broken = new CompletableFuture<>();
+    private final CompletableFuture<IOException> connectionFailure = new CompletableFuture<>();
     private BlockingQueue<byte[]> received = new ArrayBlockingQueue<>(QUEUED_FRAMES_MIN);
     private volatile boolean hasHeartbeatFailed;
 
@@ -129,7 +130,7 @@ final class TransferConnection {
         try {
             worker.join();
             boolean hasPeerEnded = reader.join(CLOSE_TIMEOUT);
-            isClean = hasPeerEnded && !failure.isDone() && !broken.isDone();
+            isClean = hasPeerEnded && !failure.isDone() && !connectionFailure.isDone();
             switch (failure.getNow(null)) {
                 case null -> {}
                 case RuntimeException bug -> throw bug;
@@ -155,7 +156,7 @@ final class TransferConnection {
             failure.complete(thrown);
         } catch (IOException | InterruptedException thrown) {
             // After the connection has broken, the work's own failure is only a consequence.
-            failure.complete(broken.isDone() ? broken.resultNow() : thrown);
+            failure.complete(connectionFailure.isDone() ? connectionFailure.resultNow() : thrown);
         } finally {
             workEnded.countDown();
             received.clear();
@@ -166,13 +167,13 @@ final class TransferConnection {
     private void sendHeartbeats(CompletableFuture<Throwable> failure) {
         try {
             while (!workEnded.await(timeout.toMillis() / 10, TimeUnit.MILLISECONDS)) {
-                sendFrame(HEARTBEAT, new byte[0], 0, 0);
+                sendFrame(HEARTBEAT_FRAME, new byte[0], 0, 0);
             }
             Throwable thrown = failure.getNow(null);
             String text = thrown == null ? "" : String.valueOf(thrown.getMessage());
             byte[] message = text.getBytes(UTF_8);
-            int kind = thrown == null ? DONE : thrown instanceof CopyRefusedException ? REFUSED : FAILED;
-            sendFrame(kind, message, 0, Math.min(message.length, LONGEST_MESSAGE));
+            int kind = thrown == null ? DONE_FRAME : thrown instanceof CopyRefusedException ? REFUSED_FRAME : FAILED_FRAME;
+            sendFrame(kind, message, 0, Math.min(message.length, ERROR_MESSAGE_BYTES_MAX));
         } catch (IOException | InterruptedException over) {
             hasHeartbeatFailed = true;
             LOG.log(Level.DEBUG, () -> "heartbeats of a copy ended reason=" + over.getMessage());
@@ -181,20 +182,20 @@ final class TransferConnection {
 
     private void readFrames(Thread worker) {
         try {
-            for (int kind = DATA; kind != DONE; ) {
+            for (int kind = DATA_FRAME; kind != DONE_FRAME; ) {
                 kind = source.readUnsignedByte();
                 byte[] bytes = readBytes(source, FRAME_BYTES);
                 switch (kind) {
-                    case DATA -> deliver(bytes);
-                    case DONE -> deliver(new byte[0]);
-                    case HEARTBEAT -> {}
-                    case REFUSED -> throw new CopyRefusedException(printable(bytes));
-                    case FAILED -> throw new PeerFailure(printable(bytes));
+                    case DATA_FRAME -> deliver(bytes);
+                    case DONE_FRAME -> deliver(new byte[0]);
+                    case HEARTBEAT_FRAME -> {}
+                    case REFUSED_FRAME -> throw new CopyRefusedException(printable(bytes));
+                    case FAILED_FRAME -> throw new PeerFailure(printable(bytes));
                     default -> throw new IOException("the other node does not speak the protocol of volume copies");
                 }
             }
         } catch (IOException | InterruptedException thrown) {
-            broken.complete(toConnectionError(thrown));
+            connectionFailure.complete(toConnectionError(thrown));
             disconnect();
             worker.interrupt();
         }
@@ -241,7 +242,7 @@ final class TransferConnection {
     private void sendFrame(int kind, byte[] bytes, int start, int length) throws IOException {
         ByteBuffer frame = ByteBuffer.allocate(5 + length);
         frame.put((byte) kind).putInt(length).put(bytes, start, length);
-        try (var _ = HeldLock.lock(writing)) {
+        try (var _ = HeldLock.lock(writeLock)) {
             sink.write(frame.array());
             sink.flush();
             sentBytes.addAndGet(length);
@@ -283,11 +284,11 @@ final class TransferConnection {
         public void write(byte[] bytes, int start, int length) throws IOException {
             try {
                 for (int done = 0; done < length; done += FRAME_BYTES) {
-                    sendFrame(DATA, bytes, start + done, Math.min(FRAME_BYTES, length - done));
+                    sendFrame(DATA_FRAME, bytes, start + done, Math.min(FRAME_BYTES, length - done));
                 }
             } catch (IOException closed) {
                 // The reader learns the reason, which the other side may have sent before it closed.
-                throw broken.copy()
+                throw connectionFailure.copy()
                         .completeOnTimeout(toConnectionError(closed), 1, TimeUnit.SECONDS)
                         .join();
             }
@@ -295,7 +296,7 @@ final class TransferConnection {
     }
 
     private final class FrameInputStream extends InputStream {
-        private ByteBuffer rest = ByteBuffer.allocate(0);
+        private ByteBuffer currentFrame = ByteBuffer.allocate(0);
 
         @Override
         public int read() throws IOException {
@@ -305,20 +306,20 @@ final class TransferConnection {
         @Override
         public int read(byte[] bytes, int start, int length) throws IOException {
             int count = length == 0 ? 0 : Math.min(length, awaitData().remaining());
-            rest.get(bytes, start, count);
+            currentFrame.get(bytes, start, count);
             return count;
         }
 
         private ByteBuffer awaitData() throws IOException {
             try {
-                rest = rest.hasRemaining() ? rest : ByteBuffer.wrap(received.take());
+                currentFrame = currentFrame.hasRemaining() ? currentFrame : ByteBuffer.wrap(received.take());
             } catch (InterruptedException _) {
                 throw new InterruptedIOException("the copy was interrupted");
             }
-            if (!rest.hasRemaining()) {
+            if (!currentFrame.hasRemaining()) {
                 throw new EOFException("the other node ended the copy too early");
             }
-            return rest;
+            return currentFrame;
         }
     }
 }

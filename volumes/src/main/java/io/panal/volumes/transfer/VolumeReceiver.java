@@ -19,14 +19,14 @@ import java.util.function.Supplier;
 
 /// The target of one pass: it does what a [VolumeSender] asks, inside a staging directory.
 public final class VolumeReceiver {
-    private static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
+    private static final Set<Path> ACTIVE_STAGING_DIRECTORIES = ConcurrentHashMap.newKeySet();
 
     private final Pass pass;
     private final TransferConnection wire;
     private final Path staging;
-    private final Path notes;
+    private final Path workDirectory;
     private final DiskSpacePolicy space;
-    private final ProgressTracker arrival;
+    private final ProgressTracker progressTracker;
     private VolumeTree tree;
 
     private VolumeReceiver(Pass pass, TransferConnection wire, Path staging, Progress progress, DiskSpacePolicy space) {
@@ -34,9 +34,9 @@ public final class VolumeReceiver {
         this.pass = pass;
         this.wire = wire;
         this.staging = staging;
-        this.notes = staging.resolve("incoming");
+        this.workDirectory = staging.resolve("incoming");
         this.tree = new VolumeTree(staging.resolve("_data"));
-        this.arrival = new ProgressTracker(progress);
+        this.progressTracker = new ProgressTracker(progress);
     }
 
     /// Makes `_data` in `staging`; only after the last pass is it complete. Until then `incoming` beside it
@@ -66,7 +66,7 @@ public final class VolumeReceiver {
             throws IOException, InterruptedException {
         Path place = staging.toAbsolutePath().normalize();
         wire.run(() -> {
-            if (!IN_USE.add(place)) {
+            if (!ACTIVE_STAGING_DIRECTORIES.add(place)) {
                 throw new IOException("an earlier copy to %s has not ended yet".formatted(place));
             }
             try (var blocks = new BlockReader()) {
@@ -74,7 +74,7 @@ public final class VolumeReceiver {
             } catch (IOException failure) {
                 throw space.translateDiskFull(failure);
             } finally {
-                IN_USE.remove(place);
+                ACTIVE_STAGING_DIRECTORIES.remove(place);
             }
         });
     }
@@ -86,52 +86,52 @@ public final class VolumeReceiver {
 
     private void serve(BlockReader blocks) throws IOException, InterruptedException {
         handshake();
-        try (ChecksumStore sums = ChecksumStore.open(notes.resolve("sums"), blocks);
+        try (ChecksumStore checksums = ChecksumStore.open(workDirectory.resolve("sums"), blocks);
                 var budget = new ListBudget()) {
-            serve(blocks, sums, budget);
+            serve(blocks, checksums, budget);
         }
     }
 
-    private void serve(BlockReader blocks, ChecksumStore sums, ListBudget budget) throws IOException, InterruptedException {
-        Supplier<FileSyncTarget> fresh = () -> new FileSyncTarget(wire, tree, blocks, sums, arrival, budget);
+    private void serve(BlockReader blocks, ChecksumStore checksums, ListBudget budget) throws IOException, InterruptedException {
+        Supplier<FileSyncTarget> fresh = () -> new FileSyncTarget(wire, tree, blocks, checksums, progressTracker, budget);
         FileSyncTarget files = fresh.get();
         for (Request request = Request.OFFER; request != Request.FINISH; ) {
             request = Request.read(wire);
             switch (request) {
                 case OFFER -> files.compare(space);
                 case PATCH -> files.patch();
-                case RSYNC -> files.rsync(pass, notes.resolve("root"));
-                case SETTLE -> recordStableDirectories(sums);
+                case RSYNC -> files.rsync(pass, workDirectory.resolve("root"));
+                case SETTLE -> recordStableDirectories(checksums);
                 case SKIP -> {
                     negotiateSkippedDirectories();
                     files = fresh.get();
                 }
                 case VERIFY ->
-                    tree.checksum(wire.in.readBoolean() ? sums::checksumOf : _ -> Checksum.ZERO).write(wire.out);
+                    tree.checksum(wire.in.readBoolean() ? checksums::checksumOf : _ -> Checksum.ZERO).write(wire.out);
                 case FLUSH -> flush();
-                case FINISH -> finish(sums);
+                case FINISH -> finish(checksums);
             }
             wire.out.flush();
         }
     }
 
     private void handshake() throws IOException {
-        if (wire.in.readInt() != Request.VERSION) {
+        if (wire.in.readInt() != Request.PROTOCOL_VERSION) {
             throw new CopyRefusedException("the two nodes copy volumes in different ways: upgrade Panal on the older");
         }
         if (!wire.in.readUTF().equals(pass.name())) {
             throw new IOException("the two nodes are at different steps of the move");
         }
         Rsync.requireInstalled("target");
-        Files.createDirectories(notes);
+        Files.createDirectories(workDirectory);
         // The source waits for this byte, and ignores its value.
         wire.out.writeBoolean(false);
         wire.out.flush();
     }
 
-    private void recordStableDirectories(ChecksumStore sums) throws IOException {
+    private void recordStableDirectories(ChecksumStore checksums) throws IOException {
         var bytes = new ByteArrayOutputStream();
-        StableDirectories.scan(new VolumeTree(tree.top()), (path, file) -> Optional.of(VolumeTree.entryChecksum(path, file, sums::checksumOf)))
+        StableDirectories.scan(new VolumeTree(tree.top()), (path, file) -> Optional.of(VolumeTree.entryChecksum(path, file, checksums::checksumOf)))
                 .write(new DataOutputStream(bytes));
         stableDirectoriesFile().save(bytes.toByteArray());
         wire.out.writeBoolean(true);
@@ -149,7 +149,7 @@ public final class VolumeReceiver {
     }
 
     private DurableFile stableDirectoriesFile() {
-        return new DurableFile(notes.resolve("settled"));
+        return new DurableFile(workDirectory.resolve("settled"));
     }
 
     private void flush() throws IOException {
@@ -158,16 +158,16 @@ public final class VolumeReceiver {
         wire.out.writeBoolean(true);
     }
 
-    private void finish(ChecksumStore sums) throws IOException {
+    private void finish(ChecksumStore checksums) throws IOException {
         switch (pass) {
             // Each round has ended with a flush.
-            case FIRST -> sums.save();
+            case FIRST -> checksums.save();
             case LAST -> {
-                Subvolumes.delete(notes);
+                Subvolumes.delete(workDirectory);
                 sync();
             }
         }
-        arrival.complete();
+        progressTracker.complete();
         wire.out.writeBoolean(true);
     }
 

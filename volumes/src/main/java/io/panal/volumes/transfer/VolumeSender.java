@@ -22,14 +22,14 @@ import java.util.concurrent.locks.ReentrantLock;
 /// An interrupt or the socket's closing cancels a pass. When a method returns or throws, its programs have ended.
 public final class VolumeSender implements Closeable {
     private static final System.Logger LOG = System.getLogger(VolumeSender.class.getName());
-    private static final int MOST_ROUNDS = 6;
+    private static final int FIRST_PASS_ITERATIONS_MAX = 6;
 
-    private final ChecksumCache settled = new ChecksumCache();
-    private final ReentrantLock running = new ReentrantLock();
+    private final ChecksumCache stableChecksums = new ChecksumCache();
+    private final ReentrantLock passLock = new ReentrantLock();
     private final VolumeTree tree;
     private final Path scratch;
     private final Optional<Flush> flush;
-    private StableDirectories still = StableDirectories.NONE;
+    private StableDirectories stableDirectories = StableDirectories.NONE;
 
     /// Makes the volume's users write out what they would otherwise write when they stop.
     public interface Flush {
@@ -58,9 +58,9 @@ public final class VolumeSender implements Closeable {
 
     /// The same on this host: makes `_data` in `staging`, and leaves [DiskSpacePolicy#reserveForServices] free.
     public void copyTo(Pass pass, Path staging) throws IOException, InterruptedException {
-        Pipe there = Pipe.open();
-        Pipe back = Pipe.open();
-        TransferConnection target = TransferConnection.over(there.source(), back.sink());
+        Pipe toReceiver = Pipe.open();
+        Pipe toSender = Pipe.open();
+        TransferConnection target = TransferConnection.over(toReceiver.source(), toSender.sink());
         var receiving = new FutureTask<>(() -> {
             VolumeReceiver.receiveLocally(pass, target, staging);
             return staging;
@@ -68,19 +68,19 @@ public final class VolumeSender implements Closeable {
         // The receiver's failure arrives through the wire.
         Thread receiver = Thread.ofVirtual().name("volume-copy-local").start(receiving);
         try {
-            send(pass, TransferConnection.over(back.source(), there.sink()));
+            send(pass, TransferConnection.over(toSender.source(), toReceiver.sink()));
         } finally {
             receiver.interrupt();
             SingleUseThread.awaitEnd(receiver);
-            there.source().close();
-            there.sink().close();
-            back.source().close();
-            back.sink().close();
+            toReceiver.source().close();
+            toReceiver.sink().close();
+            toSender.source().close();
+            toSender.sink().close();
         }
     }
 
     void send(Pass pass, TransferConnection wire) throws IOException, InterruptedException {
-        try (var _ = HeldLock.lockInterruptibly(running)) {
+        try (var _ = HeldLock.lockInterruptibly(passLock)) {
             Stopwatch watch = Stopwatch.start();
             wire.run(() -> runPass(pass, wire));
             LOG.log(
@@ -96,7 +96,7 @@ public final class VolumeSender implements Closeable {
         try {
             sender.runPass(Pass.FIRST, wire);
         } finally {
-            sender.settled.clear();
+            sender.stableChecksums.clear();
         }
     }
 
@@ -106,11 +106,11 @@ public final class VolumeSender implements Closeable {
         if (!Files.isDirectory(tree.top())) {
             throw new CopyRefusedException("the volume's directory %s does not exist".formatted(tree.top()));
         }
-        wire.out.writeInt(Request.VERSION);
+        wire.out.writeInt(Request.PROTOCOL_VERSION);
         wire.out.writeUTF(pass.name());
         wire.out.flush();
         wire.in.readBoolean();
-        try (var files = new FileSyncSource(wire, pass, tree, settled)) {
+        try (var files = new FileSyncSource(wire, pass, tree, stableChecksums)) {
             switch (pass) {
                 case FIRST -> runFirstPass(wire, files);
                 case LAST -> runLastPass(wire, files);
@@ -129,16 +129,16 @@ public final class VolumeSender implements Closeable {
             sendAndAwaitAck(Request.FLUSH, wire);
             Duration took = watch.elapsed();
             // The second round reads all that the first has sent, so its time says nothing.
-            boolean isAsLong = round > 2 && took.multipliedBy(4).compareTo(before.multipliedBy(3)) > 0;
-            isOver |= !hasSent || isAsLong || round == MOST_ROUNDS;
+            boolean hasStoppedShrinking = round > 2 && took.multipliedBy(4).compareTo(before.multipliedBy(3)) > 0;
+            isOver |= !hasSent || hasStoppedShrinking || round == FIRST_PASS_ITERATIONS_MAX;
             before = took;
         }
-        still = files.recordStableDirectories();
+        stableDirectories = files.recordStableDirectories();
         if (flush.isPresent()) {
             flush.get().run();
         }
-        if (flush.isPresent() || !still.byPath().isEmpty()) {
-            files.negotiateSkippedDirectories(still);
+        if (flush.isPresent() || !stableDirectories.byPath().isEmpty()) {
+            files.negotiateSkippedDirectories(stableDirectories);
             do {
                 files.syncOnce(false, scratch.resolve("root"));
             } while (files.hasRsyncFailed());
@@ -147,7 +147,7 @@ public final class VolumeSender implements Closeable {
     }
 
     private void runLastPass(TransferConnection wire, FileSyncSource files) throws IOException, InterruptedException {
-        files.negotiateSkippedDirectories(still);
+        files.negotiateSkippedDirectories(stableDirectories);
         files.syncOnce(false, scratch.resolve("root"));
         if (verifyCopy(wire, files)) {
             return;
@@ -178,8 +178,8 @@ public final class VolumeSender implements Closeable {
     /// Waits for a running pass, and deletes the scratch directory.
     @Override
     public void close() throws IOException {
-        try (var _ = HeldLock.lock(running)) {
-            settled.clear();
+        try (var _ = HeldLock.lock(passLock)) {
+            stableChecksums.clear();
             Subvolumes.delete(scratch);
         }
     }

@@ -22,9 +22,9 @@ import java.util.function.BiConsumer;
 /// @param skipped directories whose content no walk visits
 record VolumeTree(Path top, Set<String> skipped) {
     /// The memory that it takes to remember a file with several names.
-    static final int LINKED_BYTES = 112;
+    static final int INODE_ENTRY_BYTES = 112;
 
-    private static final int DEEPEST = 128;
+    private static final int DEPTH_MAX = 128;
 
     VolumeTree(Path top) {
         this(top, Set.of());
@@ -59,10 +59,10 @@ record VolumeTree(Path top, Set<String> skipped) {
                                 "%s in the volume is a nested subvolume or a mount: replace it with a plain directory"
                                         .formatted(TransferConnection.printable(path)));
                     }
-                    if (path.length > FileEntry.LONGEST_PATH || (path.length > DEEPEST && depth(path) >= DEEPEST)) {
+                    if (path.length > FileEntry.PATH_BYTES_MAX || (path.length > DEPTH_MAX && depth(path) >= DEPTH_MAX)) {
                         throw new CopyRefusedException(
                                 "the volume has a path of more than %d levels or %d bytes, %.80s...: move or delete it"
-                                        .formatted(DEEPEST, FileEntry.LONGEST_PATH, TransferConnection.printable(path)));
+                                        .formatted(DEPTH_MAX, FileEntry.PATH_BYTES_MAX, TransferConnection.printable(path)));
                     }
                     int names = file.facts().isDirectory()
                             ? 1
@@ -78,7 +78,7 @@ record VolumeTree(Path top, Set<String> skipped) {
     }
 
     private static long depth(byte[] path) {
-        return new String(path, ISO_8859_1).chars().filter(each -> each == '/').count();
+        return new String(path, ISO_8859_1).chars().filter(character -> character == '/').count();
     }
 
     /// The sum of all names with their metadata and contents, and of which names share a file.
@@ -93,10 +93,10 @@ record VolumeTree(Path top, Set<String> skipped) {
         Map<Long, HardLinks> linked = new HashMap<>();
         Checksum[] total = {Checksum.ZERO};
         walk((path, file) -> {
-            Checksum sum = entryChecksum(path, file, contents);
-            total[0] = total[0].plus(sum);
+            Checksum checksum = entryChecksum(path, file, contents);
+            total[0] = total[0].plus(checksum);
             if (!file.facts().isDirectory() && file.inode().links() > 1) {
-                budget.spendBytes(linked.containsKey(file.inode().number()) ? 0 : LINKED_BYTES);
+                budget.spendBytes(linked.containsKey(file.inode().number()) ? 0 : INODE_ENTRY_BYTES);
                 linked.merge(
                         file.inode().number(),
                         new HardLinks(1, FileEntry.Metadata.of(path, file).checksum()),
@@ -140,18 +140,18 @@ record VolumeTree(Path top, Set<String> skipped) {
     }
 
     /// Creates an empty file of any kind, for its owner only.
-    void create(String path, Attributes like) throws IOException {
+    void create(String path, Attributes attributes) throws IOException {
         byte[] name = name(path).getBytes(ISO_8859_1);
         try (FileHandle parent = require(parent(path))) {
-            switch (like.kind()) {
+            switch (attributes.kind()) {
                 case FileEntry.DIRECTORY -> create(path, true);
-                case FileEntry.LINK -> parent.createSymbolicLink(name, like.link().getBytes(ISO_8859_1));
+                case FileEntry.SYMLINK -> parent.createSymbolicLink(name, attributes.link().getBytes(ISO_8859_1));
                 default ->
                     parent.createNode(
                             name,
-                            like.kind() | 0600,
-                            like.device().major(),
-                            like.device().minor());
+                            attributes.kind() | 0600,
+                            attributes.device().major(),
+                            attributes.device().minor());
             }
         }
     }

@@ -40,17 +40,17 @@ class ResticLocksTest {
             """;
 
     @TempDir
-    private Path place;
+    private Path testDirectory;
 
     private Restic restic() throws Exception {
         return new Restic(
-                Repository.of("the file", "RESTIC_REPOSITORY=%s/repository\nRESTIC_PASSWORD=p".formatted(place)),
-                new Restic.Setup("restic", place.resolve("keys"), Duration.ofMinutes(2), Duration.ZERO));
+                Repository.of("the file", "RESTIC_REPOSITORY=%s/repository\nRESTIC_PASSWORD=p".formatted(testDirectory)),
+                new Restic.Setup("restic", testDirectory.resolve("keys"), Duration.ofMinutes(2), Duration.ZERO));
     }
 
     private void shell(String script) throws Exception {
         var shell = new ProcessBuilder("sh", "-ec", script)
-                .directory(place.toFile())
+                .directory(testDirectory.toFile())
                 .inheritIO();
         shell.environment().putAll(Map.of("RESTIC_REPOSITORY", "repository", "RESTIC_PASSWORD", "p"));
         assertThat(shell.start().waitFor()).isZero();
@@ -80,7 +80,7 @@ class ResticLocksTest {
             assertThatThrownBy(this::prune).as(holder).hasMessageContaining("is locked by another restic");
         } else {
             prune();
-            assertThat(place.resolve("repository/locks")).isEmptyDirectory();
+            assertThat(testDirectory.resolve("repository/locks")).isEmptyDirectory();
         }
     }
 
@@ -100,9 +100,9 @@ class ResticLocksTest {
         } finally {
             end.release();
         }
-        assertThat(place.resolve("repository/locks")).isNotEmptyDirectory();
+        assertThat(testDirectory.resolve("repository/locks")).isNotEmptyDirectory();
         prune();
-        assertThat(place.resolve("repository/locks")).isEmptyDirectory();
+        assertThat(testDirectory.resolve("repository/locks")).isEmptyDirectory();
     }
 
     @Test

@@ -45,7 +45,7 @@ final class Copies {
             """;
 
     /// One of each kind of file, and each kind of attribute.
-    static final String EVERYTHING = """
+    static final String CREATE_ALL_FILE_TYPES = """
             os.makedirs('a/b/empty')
             put('a/large', noise(3 * M + 5)); put('a/small', b'small'); put('nothing', b'')
             put('one', noise(M)); os.link('one', 'a/b/two')
@@ -66,8 +66,8 @@ final class Copies {
             os.chown('.', 999, 998); os.chmod('.', 0o2710); os.setxattr('.', 'user.top', b'1')
             """;
 
-    /// What a service may do to [#EVERYTHING] between two passes.
-    static final String CHANGES = """
+    /// What a service may do to [#CREATE_ALL_FILE_TYPES] between two passes.
+    static final String MODIFY_FILES = """
             def unnoticed(name, content, at):
                 before = os.stat(name)
                 put(name, content, at)

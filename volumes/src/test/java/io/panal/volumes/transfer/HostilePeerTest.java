@@ -34,11 +34,11 @@ class HostilePeerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     @TempDir
-    Path place;
+    Path testDirectory;
 
     /// Each attempt that succeeds prints its name.
     private String probeSandbox(Sandbox sandbox) throws Exception {
-        python(place, """
+        python(testDirectory, """
                 put('marker', b'untouched'); os.mkdir('data'); put('data/own', b'own')
                 os.symlink(os.path.abspath('marker'), 'data/out'); os.symlink('own', 'data/inner')
                 os.mknod('data/zero', 0o20666, os.makedev(1, 5))
@@ -62,60 +62,60 @@ class HostilePeerTest {
                     true
                     """.formatted(server.getLocalPort());
             List<String> command =
-                    List.of("bash", "-c", script, place.resolve("marker").toString());
-            String said = Copies.run(place, sandbox.wrapCommand(command).toArray(String[]::new));
-            assertThat(place.resolve("marker")).hasContent("untouched");
-            return said;
+                    List.of("bash", "-c", script, testDirectory.resolve("marker").toString());
+            String output = Copies.run(testDirectory, sandbox.wrapCommand(command).toArray(String[]::new));
+            assertThat(testDirectory.resolve("marker")).hasContent("untouched");
+            return output;
         }
     }
 
     @Test
     void theReceiverReachesOnlyItsDirectory() throws Exception {
-        assertThat(probeSandbox(Sandbox.forWriting(place.resolve("root"), place.resolve("data"))))
+        assertThat(probeSandbox(Sandbox.forWriting(testDirectory.resolve("root"), testDirectory.resolve("data"))))
                 .isEqualTo("read\nwrite\nfollow\n");
     }
 
     @Test
     void theSenderOnlyReadsItsVolumeAndFollowsNoLink() throws Exception {
-        assertThat(probeSandbox(Sandbox.forReading(place.resolve("root"), place.resolve("data"))))
+        assertThat(probeSandbox(Sandbox.forReading(testDirectory.resolve("root"), testDirectory.resolve("data"))))
                 .isEqualTo("read\n");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"../../marker", "/MARKER", "link", "directory/marker"})
     void aSourceCannotWriteOutsideTheStagingDirectory(String path) throws Exception {
-        python(place, """
+        python(testDirectory, """
                 put('marker', b'untouched'); os.makedirs('staging/_data')
                 os.symlink('../../marker', 'staging/_data/link'); os.symlink('../..', 'staging/_data/directory')
                 """);
         try (var connection = Connection.open()) {
             TransferThread receiving = TransferThread.start(() ->
-                    VolumeReceiver.receive(Pass.FIRST, connection.target(), place.resolve("staging"), (_, _) -> {}));
+                    VolumeReceiver.receive(Pass.FIRST, connection.target(), testDirectory.resolve("staging"), (_, _) -> {}));
             TransferConnection wire = TransferConnection.over(connection.source(), TransferConnection.TIMEOUT);
             wire.run(() -> {
-                wire.out.writeInt(Request.VERSION);
+                wire.out.writeInt(Request.PROTOCOL_VERSION);
                 wire.out.writeUTF(Pass.FIRST.name());
                 Request.PATCH.write(wire);
-                FileEntry.writePath(wire.out, path.replace("/MARKER", place + "/marker"));
+                FileEntry.writePath(wire.out, path.replace("/MARKER", testDirectory + "/marker"));
                 wire.out.write(new byte[2 * Long.BYTES + 1]);
             });
 
             assertThat(receiving.failure()).hasMessageFindingMatch("outside the volume|neither a regular|has no");
         }
-        assertThat(place.resolve("marker")).hasContent("untouched");
+        assertThat(testDirectory.resolve("marker")).hasContent("untouched");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"../marker", "link", "directory/marker"})
     void aTargetCannotReadOutsideTheVolume(String path) throws Exception {
-        python(place, """
+        python(testDirectory, """
                 put('marker', b'secret'); os.mkdir('data'); os.symlink('../marker', 'data/link'); os.symlink('..', 'data/directory')
                 """);
         try (var connection = Connection.open()) {
-            var sender = new VolumeSender(place.resolve("data"), place.resolve("scratch"));
+            var sender = new VolumeSender(testDirectory.resolve("data"), testDirectory.resolve("scratch"));
             TransferThread sending = TransferThread.start(() -> sender.send(Pass.FIRST, connection.source()));
             TransferConnection wire = TransferConnection.over(connection.target(), TransferConnection.TIMEOUT);
-            var heard = new StringBuilder();
+            var received = new StringBuilder();
 
             assertThatThrownBy(() -> wire.run(() -> {
                         wire.out.write(new byte[2]);
@@ -128,14 +128,14 @@ class HostilePeerTest {
                         wire.out.write(new byte[2]);
                         wire.out.writeInt(-1);
                         wire.out.flush();
-                        for (int each = wire.in.read(); each >= 0; each = wire.in.read()) {
-                            heard.append((char) each);
+                        for (int nextByte = wire.in.read(); nextByte >= 0; nextByte = wire.in.read()) {
+                            received.append((char) nextByte);
                         }
                     }))
                     .isInstanceOf(IOException.class);
 
             assertThat(sending.failure()).hasMessageFindingMatch("outside the volume|announced -1");
-            assertThat(heard).doesNotContain("secret");
+            assertThat(received).doesNotContain("secret");
         }
     }
 
@@ -145,10 +145,10 @@ class HostilePeerTest {
         var entry = new FileEntry("file", 0, 1, 0, metadata, Optional.empty(), false);
         try (var connection = Connection.open()) {
             TransferThread receiving = TransferThread.start(() ->
-                    VolumeReceiver.receive(Pass.FIRST, connection.target(), place.resolve("staging"), (_, _) -> {}));
+                    VolumeReceiver.receive(Pass.FIRST, connection.target(), testDirectory.resolve("staging"), (_, _) -> {}));
             TransferConnection wire = TransferConnection.over(connection.source(), TransferConnection.TIMEOUT);
             TransferThread.start(() -> wire.run(() -> {
-                wire.out.writeInt(Request.VERSION);
+                wire.out.writeInt(Request.PROTOCOL_VERSION);
                 wire.out.writeUTF(Pass.FIRST.name());
                 Request.OFFER.write(wire);
                 wire.out.writeBoolean(false);
@@ -164,12 +164,12 @@ class HostilePeerTest {
 
     @Test
     void aFileWithTooManyAttributesEndsTheCopy() throws Exception {
-        Path data = Files.createDirectory(place.resolve("data"));
+        Path data = Files.createDirectory(testDirectory.resolve("data"));
         HostMounts.mount("tmpfs", "none", data, List.of());
-        try (var sender = new VolumeSender(data, place.resolve("scratch"))) {
+        try (var sender = new VolumeSender(data, testDirectory.resolve("scratch"))) {
             python(data, "for n in range(17): os.setxattr('.', 'trusted.%d' % n, bytes(65536))");
 
-            assertThatThrownBy(() -> sender.copyTo(Pass.FIRST, place.resolve("staging")))
+            assertThatThrownBy(() -> sender.copyTo(Pass.FIRST, testDirectory.resolve("staging")))
                     .hasMessageContaining("more than 1 MiB of a file's attributes");
         } finally {
             HostMounts.unmount(data);
@@ -197,7 +197,7 @@ class HostilePeerTest {
 
     @Test
     void sandboxedProcessesDieWithTheDaemon() throws Exception {
-        Files.createDirectory(place.resolve("data"));
+        Files.createDirectory(testDirectory.resolve("data"));
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Process daemon = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin/java").toString(),
@@ -205,20 +205,20 @@ class HostilePeerTest {
                             "-cp",
                             System.getProperty("java.class.path"),
                             Daemon.class.getName(),
-                            place.toString(),
+                            testDirectory.toString(),
                             String.valueOf(server.getLocalPort()))
                     .start();
             try (Socket _ = server.accept()) {
-                while (!Files.exists(place.resolve("data/started"))) {
+                while (!Files.exists(testDirectory.resolve("data/started"))) {
                     Thread.sleep(10);
                 }
-                assertThat(Copies.sandboxedProcesses(place)).isNotEmpty();
+                assertThat(Copies.sandboxedProcesses(testDirectory)).isNotEmpty();
                 // Before the connection closes, which would make the daemon end them itself.
                 daemon.destroyForcibly().waitFor();
             } finally {
                 daemon.destroyForcibly();
             }
-            while (!Copies.sandboxedProcesses(place).isEmpty()) {
+            while (!Copies.sandboxedProcesses(testDirectory).isEmpty()) {
                 Thread.sleep(10);
             }
         }

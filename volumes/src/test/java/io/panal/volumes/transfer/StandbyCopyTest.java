@@ -187,15 +187,15 @@ class StandbyCopyTest {
     void allFilesAndAttributesArePreservedAndOnlyChangesAreSent(String from, String to) throws Exception {
         mountDisks(from, to);
         runRound();
-        python(data("a"), Copies.EVERYTHING + "os.mkdir('old'); put('old/still', noise(8 * M))");
+        python(data("a"), Copies.CREATE_ALL_FILE_TYPES + "os.mkdir('old'); put('old/still', noise(8 * M))");
         runRound();
         assertEqual();
         assertThat(from.equals("btrfs") ? pauses : 0)
                 .as("pauses for one snapshot")
                 .isZero();
         volumes = List.of("a", "b");
-        python(data("b"), Copies.EVERYTHING);
-        runRoundWithPause(Copies.CHANGES);
+        python(data("b"), Copies.CREATE_ALL_FILE_TYPES);
+        runRoundWithPause(Copies.MODIFY_FILES);
         assertEqual();
         python(data("a"), "os.rename('old', 'new')");
         assertThat(runRoundWithPause("put('new/still', b'x', M)")).isLessThan(50_000);
@@ -203,7 +203,7 @@ class StandbyCopyTest {
         assertThat(python(disks, "print(os.stat('to/a/_data/holes').st_blocks < 100)"))
                 .contains("True");
         volumes = List.of("b");
-        python(data("b"), Copies.CHANGES);
+        python(data("b"), Copies.MODIFY_FILES);
         runRound();
         standby("to", afterStep).prepareForFailover();
         volumes = List.copyOf(standby("to", afterStep).completeVolumes());
@@ -437,9 +437,9 @@ class StandbyCopyTest {
     @Test
     void aFinalRoundWorksFromAReadOnlyDisk() throws Exception {
         mountDisks("ext4", "ext4");
-        python(data("a"), Copies.EVERYTHING);
+        python(data("a"), Copies.CREATE_ALL_FILE_TYPES);
         runRound();
-        python(data("a"), Copies.CHANGES);
+        python(data("a"), Copies.MODIFY_FILES);
         assertThat(WriteProbe.findFailure(data("a"))).isEmpty();
         run(disks, "sh", "-ec", "sync -f from; mount -o remount,abort,errors=remount-ro from");
         String failure = WriteProbe.findFailure(data("a")).orElseThrow();

@@ -50,7 +50,7 @@ class VolumeTransferTest {
     /// A repair would hide a fault of the usual way.
     private final List<String> repairs = new ArrayList<>();
 
-    private final Handler noting = new Handler() {
+    private final Handler repairRecorder = new Handler() {
         @Override
         public void publish(LogRecord line) {
             if (line.getLevel().equals(Level.WARNING)) {
@@ -85,12 +85,12 @@ class VolumeTransferTest {
 
     @BeforeEach
     void recordRepairs() {
-        SENDER_LOG.addHandler(noting);
+        SENDER_LOG.addHandler(repairRecorder);
     }
 
     @AfterEach
     void nothingWasRepaired() {
-        SENDER_LOG.removeHandler(noting);
+        SENDER_LOG.removeHandler(repairRecorder);
         assertThat(repairs).isEmpty();
     }
 
@@ -112,12 +112,12 @@ class VolumeTransferTest {
     @ParameterizedTest
     @CsvSource({"ext4, ext4", "btrfs, btrfs2", "ext4, btrfs", "btrfs, ext4"})
     void allFilesAndAttributesArePreservedAndTheLastPassSendsOnlyChanges(String from, String to) throws Exception {
-        Path data = createVolume(from, Copies.EVERYTHING + "put('still', noise(8 * M))");
+        Path data = createVolume(from, Copies.CREATE_ALL_FILE_TYPES + "put('still', noise(8 * M))");
         Path staging = createTempDirectory(to);
 
         try (var sender = sender(data)) {
             runPass(Pass.FIRST, sender, staging);
-            python(data, Copies.CHANGES);
+            python(data, Copies.MODIFY_FILES);
             assertThat(runPass(Pass.LAST, sender, staging)).isLessThan(3 << 20);
         }
 
@@ -145,7 +145,7 @@ class VolumeTransferTest {
     @ParameterizedTest
     @CsvSource({"ext4, ext4", "btrfs, btrfs"})
     void aNewSenderResumesACancelledTransfer(String from, String to) throws Exception {
-        Path data = createVolume(from, Copies.EVERYTHING + "put('big', noise(20 * M))");
+        Path data = createVolume(from, Copies.CREATE_ALL_FILE_TYPES + "put('big', noise(20 * M))");
         Path staging = createTempDirectory(to);
         try (var connection = Connection.open()) {
             TransferThread sending = TransferThread.start(() -> sender(data).send(Pass.FIRST, connection.source()));
@@ -162,7 +162,7 @@ class VolumeTransferTest {
         assertThat(Copies.sandboxedProcesses(disks)).isEmpty();
 
         runPass(Pass.FIRST, sender(data), staging);
-        python(data, Copies.CHANGES);
+        python(data, Copies.MODIFY_FILES);
         assertThat(runPass(Pass.LAST, sender(data), staging)).isLessThan(3 << 20);
         assertCopied(data, staging);
 

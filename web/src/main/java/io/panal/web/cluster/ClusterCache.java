@@ -16,11 +16,11 @@ import tools.jackson.databind.node.ObjectNode;
 /// What a manager has answered so far, and its picture. Only the services that have changed are drawn again.
 final class ClusterCache {
     /// The most crashes that are counted for one slot; more are told as "at least".
-    private static final int MOST_CRASHES = 100;
+    private static final int CRASHES_PER_SLOT_MAX = 100;
 
     private final Map<String, JsonObject> services = new LinkedHashMap<>();
     private final Map<String, List<ListedTask>> tasks = new HashMap<>();
-    private final Map<String, RenderedService> drawn = new HashMap<>();
+    private final Map<String, RenderedService> renderedServices = new HashMap<>();
     private Map<String, ObjectNode> nodes = Map.of();
     private Map<String, ObjectNode> networks = Map.of();
     private DownNodes down = DownNodes.NONE;
@@ -33,7 +33,7 @@ final class ClusterCache {
 
     /// As of the last sighting.
     boolean isCrashing(String service) {
-        RenderedService drawing = drawn.get(service);
+        RenderedService drawing = renderedServices.get(service);
         return drawing != null
                 && drawing.service().path("condition").asString().equals(ServiceCondition.CRASHING.apiName());
     }
@@ -44,7 +44,7 @@ final class ClusterCache {
             case NODES -> acceptNodes(question, response);
             case NETWORKS -> {
                 networks = PictureJson.networks(response);
-                drawn.clear();
+                renderedServices.clear();
             }
             case TASKS -> acceptTasks(question, response);
             case SERVICES -> {
@@ -61,7 +61,7 @@ final class ClusterCache {
         DownNodes before = down;
         down = DownNodes.of(nodes.values());
         if (!down.equals(before)) {
-            drawn.clear();
+            renderedServices.clear();
         }
     }
 
@@ -74,7 +74,7 @@ final class ClusterCache {
             List<ListedTask> serviceTasks = withForgottenCrashes(service, listed.getOrDefault(service, List.of()));
             if (!serviceTasks.equals(
                     serviceTasks.isEmpty() ? tasks.remove(service) : tasks.put(service, serviceTasks))) {
-                drawn.remove(service);
+                renderedServices.remove(service);
             }
         }
     }
@@ -91,7 +91,7 @@ final class ClusterCache {
         }
         Stream<ListedTask> kept = TaskSlot.of(services.getOrDefault(service, JsonObject.empty()), known).stream()
                 .filter(slot -> slot.head().isDesired() && !slot.hasLeaderCrashCount())
-                .flatMap(slot -> slot.crashedTasks().stream().limit(MOST_CRASHES))
+                .flatMap(slot -> slot.crashedTasks().stream().limit(CRASHES_PER_SLOT_MAX))
                 .filter(task -> !ids.contains(task.id()));
         return Stream.concat(listed.stream(), kept).toList();
     }
@@ -102,14 +102,14 @@ final class ClusterCache {
         for (JsonObject service : response) {
             String id = service.text("ID");
             gone.remove(id);
-            drawn.remove(id);
+            renderedServices.remove(id);
             if (services.put(id, service) == null) {
                 added.add(id);
             }
         }
         services.keySet().removeAll(gone);
         tasks.keySet().removeAll(gone);
-        drawn.keySet().removeAll(gone);
+        renderedServices.keySet().removeAll(gone);
         return added;
     }
 
@@ -120,12 +120,12 @@ final class ClusterCache {
 
     ClusterObservation buildSnapshot(Instant now) {
         // A crash loop ends, and a failure is forgotten, without an event.
-        drawn.values().removeIf(each -> each.service().hasNonNull("failures"));
+        renderedServices.values().removeIf(rendered -> rendered.service().hasNonNull("failures"));
         Map<String, ObjectNode> allServices = new LinkedHashMap<>();
         Map<String, ObjectNode> allTasks = new LinkedHashMap<>();
         Map<String, ObjectNode> failures = new LinkedHashMap<>();
         services.forEach((id, service) -> {
-            RenderedService drawing = drawn.computeIfAbsent(id, _ -> render(service, tasks.getOrDefault(id, List.of()), now));
+            RenderedService drawing = renderedServices.computeIfAbsent(id, _ -> render(service, tasks.getOrDefault(id, List.of()), now));
             allServices.put(id, drawing.service());
             allTasks.putAll(drawing.tasks());
             failures.putAll(drawing.failures());

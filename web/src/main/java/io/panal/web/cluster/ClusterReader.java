@@ -22,21 +22,21 @@ final class ClusterReader {
     /// An answer is late after this time, and after twice the time of the last one.
     private static final Duration LATE_AFTER = Duration.ofSeconds(2);
 
-    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(8);
+    private static final Duration UNREACHABLE_AFTER = Duration.ofSeconds(8);
     private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(3);
-    private static final Duration REFUSAL_PAUSE = Duration.ofMillis(500);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
     /// A stream of events that a firewall has dropped looks like a quiet cluster, so it is opened anew after
     /// this time.
     private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(2);
 
     private final ManagerSelector managers;
     private final Consumer<Report> reports;
-    private @Nullable ManagerSession visit;
+    private @Nullable ManagerSession session;
     private Optional<Duration> searchingSince = Optional.empty();
     private Duration nextSearch;
-    private Optional<String> trouble = Optional.empty();
-    private Optional<Duration> trueAt = Optional.empty();
-    private Duration took = Duration.ZERO;
+    private Optional<String> readError = Optional.empty();
+    private Optional<Duration> upToDateAt = Optional.empty();
+    private Duration latency = Duration.ZERO;
 
     /// What other threads tell the reader.
     sealed interface Report {
@@ -49,14 +49,14 @@ final class ClusterReader {
 
     /// The time with one manager.
     private static final class ManagerSession {
-        final ManagerConnection lookout;
+        final ManagerConnection connection;
         final RefreshSchedule plan = new RefreshSchedule();
-        final ClusterCache copy = new ClusterCache();
+        final ClusterCache cache = new ClusterCache();
         Duration listenedAt;
         boolean isListening;
 
-        ManagerSession(ManagerConnection lookout, Duration now) {
-            this.lookout = lookout;
+        ManagerSession(ManagerConnection connection, Duration now) {
+            this.connection = connection;
             this.listenedAt = now;
         }
     }
@@ -72,16 +72,16 @@ final class ClusterReader {
     ///
     /// @return when to call this again at the latest, if a question waits for its time
     Optional<Duration> step(Duration now, boolean isWatched) {
-        ManagerSession current = visit;
+        ManagerSession current = session;
         boolean isLate = hasWaited(LATE_AFTER, now);
         managers.prefer(Optional.ofNullable(current)
-                .filter(each -> !isLate && each.plan.isComplete())
-                .map(each -> each.lookout.manager()));
+                .filter(candidate -> !isLate && candidate.plan.isComplete())
+                .map(candidate -> candidate.connection.manager()));
         if ((current == null || isLate) && nextSearch.compareTo(now) <= 0) {
             startManagerSearch(now);
         }
-        if (trouble.isEmpty() && hasWaited(SILENCE_LIMIT, now)) {
-            trouble = Optional.of("no response within %d seconds".formatted(SILENCE_LIMIT.toSeconds()));
+        if (readError.isEmpty() && hasWaited(UNREACHABLE_AFTER, now)) {
+            readError = Optional.of("no response within %d seconds".formatted(UNREACHABLE_AFTER.toSeconds()));
         }
         if (current == null) {
             return Optional.of(nextSearch);
@@ -94,14 +94,14 @@ final class ClusterReader {
         }
         if (isRenewed) {
             current.listenedAt = now;
-            current.lookout.openEventStream();
+            current.connection.openEventStream();
         }
-        current.plan.takeDueRequests(now, isWatched, current.copy::hasService).forEach(current.lookout::submit);
+        current.plan.takeDueRequests(now, isWatched, current.cache::hasService).forEach(current.connection::submit);
         return current.plan.nextRequestTime(now, isWatched);
     }
 
     private Optional<Duration> waitingSince() {
-        ManagerSession current = visit;
+        ManagerSession current = session;
         if (current == null) {
             return searchingSince;
         }
@@ -110,14 +110,14 @@ final class ClusterReader {
 
     private boolean hasWaited(Duration time, Duration now) {
         return waitingSince()
-                .filter(since -> since.plus(time).plus(took.multipliedBy(2)).compareTo(now) < 0)
+                .filter(since -> since.plus(time).plus(latency.multipliedBy(2)).compareTo(now) < 0)
                 .isPresent();
     }
 
     private void startManagerSearch(Duration now) {
-        boolean isInDoubt = visit != null || trouble.isPresent();
+        boolean isInDoubt = session != null || readError.isPresent();
         searchingSince = Optional.of(searchingSince.orElse(now));
-        nextSearch = now.plus(Collections.max(List.of(SEARCH_INTERVAL, took)));
+        nextSearch = now.plus(Collections.max(List.of(SEARCH_INTERVAL, latency)));
         Thread _ = Thread.ofVirtual().name("manager search").start(() -> {
             try {
                 reports.accept(new Report.Found(isInDoubt ? managers.probeAll() : managers.select(), now));
@@ -128,27 +128,27 @@ final class ClusterReader {
     }
 
     void accept(Report report, Duration now) {
-        ManagerSession current = visit;
+        ManagerSession current = session;
         switch (report) {
-            case Report.FromConnection(ManagerConnection lookout, Notification news) -> {
-                if (current != null && current.lookout.equals(lookout)) {
-                    accept(current, news, now);
+            case Report.FromConnection(ManagerConnection connection, Notification notification) -> {
+                if (current != null && current.connection.equals(connection)) {
+                    accept(current, notification, now);
                 }
             }
             case Report.Found(DaemonAddress manager, Duration began) -> {
                 if (isSearchStillNeeded(began)) {
                     disconnect(now);
-                    took = now.minus(began);
-                    var lookout = new ManagerConnection(manager, (from, news) -> reports.accept(new Report.FromConnection(from, news)));
-                    visit = new ManagerSession(lookout, now);
-                    lookout.openEventStream();
+                    latency = now.minus(began);
+                    var connection = new ManagerConnection(manager, (from, notification) -> reports.accept(new Report.FromConnection(from, notification)));
+                    session = new ManagerSession(connection, now);
+                    connection.openEventStream();
                 }
             }
             case Report.NotFound(IOException failure, Duration began) -> {
                 if (isSearchStillNeeded(began)) {
                     fail(failure);
                     // After a long wait, other searches are under way.
-                    nextSearch = now.minus(began).compareTo(SEARCH_INTERVAL) < 0 ? now.plus(REFUSAL_PAUSE) : nextSearch;
+                    nextSearch = now.minus(began).compareTo(SEARCH_INTERVAL) < 0 ? now.plus(RETRY_DELAY) : nextSearch;
                 }
             }
         }
@@ -159,15 +159,15 @@ final class ClusterReader {
         return waitingSince().filter(since -> since.compareTo(began) <= 0).isPresent();
     }
 
-    private void accept(ManagerSession current, Notification news, Duration now) {
-        switch (news) {
+    private void accept(ManagerSession current, Notification notification, Duration now) {
+        switch (notification) {
             case Notification.Listening(boolean isPanal) -> {
-                took = now.minus(current.listenedAt);
+                latency = now.minus(current.listenedAt);
                 current.isListening = true;
                 current.plan.onEventStreamOpened(isPanal, now);
             }
             case Notification.Changed(PicturePart part, String service)
-            when part == PicturePart.TASKS && current.copy.isCrashing(service) -> current.plan.onCrashLoopEvent(service, now);
+            when part == PicturePart.TASKS && current.cache.isCrashing(service) -> current.plan.onCrashLoopEvent(service, now);
             case Notification.Changed(PicturePart part, String service) -> current.plan.onEvent(part, service, now);
             case Notification.ListReceived(ListQuery question, List<JsonObject> response) ->
                 accept(current, question, response, now);
@@ -181,8 +181,8 @@ final class ClusterReader {
             case Notification.Lost(IOException failure) -> {
                 disconnect(now);
                 // If a manager that served well has ended, another one may take over unnoticed.
-                if (!current.plan.isComplete() || now.minus(current.listenedAt).compareTo(REFUSAL_PAUSE) < 0) {
-                    nextSearch = now.plus(REFUSAL_PAUSE);
+                if (!current.plan.isComplete() || now.minus(current.listenedAt).compareTo(RETRY_DELAY) < 0) {
+                    nextSearch = now.plus(RETRY_DELAY);
                 }
                 if (!current.plan.isComplete()) {
                     fail(failure);
@@ -194,32 +194,32 @@ final class ClusterReader {
     private void accept(ManagerSession current, ListQuery question, List<JsonObject> response, Duration now) {
         boolean isFirst = !current.plan.isComplete();
         current.plan.onResponse(question, now);
-        Set<String> added = current.copy.accept(question, response);
+        Set<String> added = current.cache.accept(question, response);
         if (!isFirst) {
             added.forEach(service -> current.plan.markStale(PicturePart.TASKS, service, now));
         }
         if (current.plan.isComplete()) {
-            trueAt = Optional.of(current.plan.upToDateAsOf());
-            took = current.plan.pollLatency();
+            upToDateAt = Optional.of(current.plan.upToDateAsOf());
+            latency = current.plan.pollLatency();
             if (isFirst || question.part() == PicturePart.NODES) {
-                trouble = Optional.empty();
+                readError = Optional.empty();
             }
         }
     }
 
     private void fail(IOException failure) {
-        trouble = Optional.of(Objects.requireNonNullElse(failure.getMessage(), ""));
+        readError = Optional.of(Objects.requireNonNullElse(failure.getMessage(), ""));
     }
 
     /// Closes the connections. The next step opens others.
     void disconnect(Duration now) {
-        ManagerSession previous = visit;
-        visit = null;
+        ManagerSession previous = session;
+        session = null;
         searchingSince = Optional.empty();
         nextSearch = now;
         managers.prefer(Optional.empty());
         if (previous != null) {
-            previous.lookout.close();
+            previous.connection.close();
         }
     }
 
@@ -227,20 +227,20 @@ final class ClusterReader {
     ///
     /// @param last stays while there is nothing better
     ClusterObservation snapshot(ClusterObservation last, Instant now) {
-        ManagerSession current = visit;
-        if (trouble.isPresent()) {
-            return last.asUnreachable(trouble.get());
+        ManagerSession current = session;
+        if (readError.isPresent()) {
+            return last.asUnreachable(readError.get());
         }
-        return current != null && current.plan.isComplete() ? current.copy.buildSnapshot(now) : last;
+        return current != null && current.plan.isComplete() ? current.cache.buildSnapshot(now) : last;
     }
 
     /// The sighting contains all that happened before this time; empty before the first one.
     Optional<Duration> upToDateAt() {
-        return trueAt;
+        return upToDateAt;
     }
 
     /// How long an answer takes.
     Duration latency() {
-        return took;
+        return latency;
     }
 }

@@ -30,7 +30,7 @@ public final class ClusterWatch implements AutoCloseable {
     private final History history = new History();
     private final ClusterReader reader;
     private ClusterObservation last = ClusterObservation.NONE;
-    private Duration leftAt = now().minus(History.LENGTH);
+    private Duration lastViewerLeftAt = now().minus(History.RETENTION);
     private boolean isClosed;
     private Duration nextTick = now();
 
@@ -106,36 +106,36 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     private boolean shouldPoll() {
-        return isWatched() || now().minus(leftAt).compareTo(History.LENGTH) < 0;
+        return isWatched() || now().minus(lastViewerLeftAt).compareTo(History.RETENTION) < 0;
     }
 
     private void step() throws InterruptedException {
         Duration until = reader.step(now(), isWatched())
                 .filter(next -> next.compareTo(nextTick) < 0)
                 .orElse(nextTick);
-        List<Message> letters = new ArrayList<>();
+        List<Message> messages = new ArrayList<>();
         Optional.ofNullable(mailbox.poll(until.minus(now()).toNanos(), TimeUnit.NANOSECONDS))
-                .ifPresent(letters::add);
-        mailbox.drainTo(letters);
-        Optional<Duration> trueAt = reader.upToDateAt();
-        letters.forEach(this::accept);
-        boolean isAnswered = letters.stream().anyMatch(ClusterWatch::isResponse);
-        if (isAnswered || nextTick.compareTo(now()) <= 0) {
+                .ifPresent(messages::add);
+        mailbox.drainTo(messages);
+        Optional<Duration> upToDateBefore = reader.upToDateAt();
+        messages.forEach(this::accept);
+        boolean hasResponse = messages.stream().anyMatch(ClusterWatch::isResponse);
+        if (hasResponse || nextTick.compareTo(now()) <= 0) {
             publish(reader.snapshot(last, Instant.now()));
         }
-        if (!trueAt.equals(reader.upToDateAt()) || nextTick.compareTo(now()) <= 0) {
+        if (!upToDateBefore.equals(reader.upToDateAt()) || nextTick.compareTo(now()) <= 0) {
             broadcast(freshnessMessage());
             nextTick = now().plus(TICK);
         }
     }
 
-    private static boolean isResponse(Message letter) {
-        return letter instanceof Message.Reported(ClusterReader.Report report)
+    private static boolean isResponse(Message message) {
+        return message instanceof Message.Reported(ClusterReader.Report report)
                 && !(report instanceof ClusterReader.Report.FromConnection from && from.notification() instanceof ManagerConnection.Notification.Changed);
     }
 
-    private void accept(Message letter) {
-        switch (letter) {
+    private void accept(Message message) {
+        switch (message) {
             case Message.Joined(Object key, Consumer<ObjectNode> viewer) -> {
                 viewers.put(key, viewer);
                 if (!last.equals(ClusterObservation.NONE)) {
@@ -144,7 +144,7 @@ public final class ClusterWatch implements AutoCloseable {
             }
             case Message.Left(Object key) -> {
                 viewers.remove(key);
-                leftAt = now();
+                lastViewerLeftAt = now();
             }
             case Message.Reported(ClusterReader.Report report) -> reader.accept(report, now());
             case Message.ExternalEvent(Event event) -> publish(event);
@@ -159,26 +159,26 @@ public final class ClusterWatch implements AutoCloseable {
         return message("fresh", fresh.put("took", reader.latency().toMillis()).put("clock", now.toMillis()));
     }
 
-    private void publish(ClusterObservation seen) {
-        if (seen.equals(last)) {
+    private void publish(ClusterObservation snapshot) {
+        if (snapshot.equals(last)) {
             return;
         }
         Instant at = Instant.now();
         ClusterObservation before = last;
-        last = seen;
+        last = snapshot;
         if (before.equals(ClusterObservation.NONE)) {
-            history.reset(seen.picture(), at);
+            history.reset(snapshot.picture(), at);
             viewers.values().forEach(this::sendInitialState);
             return;
         }
-        seen.picture().changesSince(before.picture(), at).ifPresent(changes -> {
+        snapshot.picture().changesSince(before.picture(), at).ifPresent(changes -> {
             history.add(changes, at);
             broadcast(message("changes", changes));
         });
         if (before.picture().parts().isEmpty()) {
             return;
         }
-        PictureChanges.of(before, seen, at).forEach(this::publish);
+        PictureChanges.of(before, snapshot, at).forEach(this::publish);
     }
 
     private void publish(Event event) {

@@ -15,7 +15,7 @@ import java.util.Set;
 
 /// One deployment of a stack. It runs in the server, so it goes on when the page is closed.
 public final class Deployment {
-    private static final int MOST_OUTPUT = 16 << 10;
+    private static final int OUTPUT_BYTES_MAX = 16 << 10;
 
     /// After this, a manager that has not taken the changes no longer holds up another deployment.
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
@@ -89,7 +89,7 @@ public final class Deployment {
         public synchronized void write(byte[] more, int from, int length) {
             byte[] all = Arrays.copyOf(bytes, bytes.length + length);
             System.arraycopy(more, from, all, bytes.length, length);
-            bytes = all.length > MOST_OUTPUT ? Arrays.copyOfRange(all, all.length - MOST_OUTPUT / 2, all.length) : all;
+            bytes = all.length > OUTPUT_BYTES_MAX ? Arrays.copyOfRange(all, all.length - OUTPUT_BYTES_MAX / 2, all.length) : all;
         }
 
         synchronized String text() {

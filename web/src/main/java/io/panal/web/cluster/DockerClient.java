@@ -15,7 +15,7 @@ public record DockerClient(String path) {
     /// A docker command for this engine.
     ///
     /// @throws HttpRefusal 409 if this host has no docker client
-    public List<String> commandLine(DaemonAddress engine, List<String> words) throws HttpRefusal {
+    public List<String> commandLine(DaemonAddress engine, List<String> arguments) throws HttpRefusal {
         List<String> line = new ArrayList<>(List.of(program().toString(), "--host", engine.name()));
         engine.tls().ifPresent(tls -> {
             line.add(tls.verify() ? "--tlsverify" : "--tls");
@@ -23,7 +23,7 @@ public record DockerClient(String path) {
             addFile(line, "--tlscert", tls.certificate());
             addFile(line, "--tlskey", tls.key());
         });
-        line.addAll(words);
+        line.addAll(arguments);
         return line;
     }
 

@@ -24,14 +24,14 @@ public final class EngineProxy {
     /// objects
     /// contain the environment of services, in their specs, previous specs, tasks and labels.
     /// Logs with `details` contain the variables that the log option `env` names.
-    private static final Pattern LOGS = Pattern.compile("(/v[0-9.]+)?/(services|tasks)/\\w[\\w.-]*/logs"
+    private static final Pattern READER_LOG_REQUEST = Pattern.compile("(/v[0-9.]+)?/(services|tasks)/\\w[\\w.-]*/logs"
             + "(\\?((stdout|stderr|since|until|tail|follow|timestamps)=[\\w.:%+-]*+&?+)*+)?");
 
     private static final List<String> REQUEST_HEADERS =
             List.of("Accept", "Content-Type", "X-Registry-Auth", "X-Registry-Config");
     private static final List<String> RESPONSE_HEADERS =
             List.of("Api-Version", "Docker-Experimental", "X-Docker-Container-Path-Stat");
-    private static final int PART = 65_536;
+    private static final int BUFFER_BYTES = 65_536;
 
     private EngineProxy() {}
 
@@ -64,7 +64,7 @@ public final class EngineProxy {
 
     /// @throws HttpRefusal 403 for requests that a reader may not make
     public static void requireLogs(String method, String target) throws HttpRefusal {
-        if (!method.equals("GET") || !LOGS.matcher(target).matches()) {
+        if (!method.equals("GET") || !READER_LOG_REQUEST.matcher(target).matches()) {
             throw new HttpRefusal(403, "you may view this cluster's picture and logs, but nothing else");
         }
     }
@@ -91,13 +91,13 @@ public final class EngineProxy {
             exchange.respondEmpty(response.status());
             return;
         }
-        byte[] part = new byte[PART];
+        byte[] buffer = new byte[BUFFER_BYTES];
         InputStream in = response.body();
         // The server completes the answer when this method returns. After a failure the client must not consider it
         // complete.
         OutputStream out = exchange.stream(response.status(), type);
-        for (int count = in.read(part); count >= 0; count = in.read(part)) {
-            out.write(part, 0, count);
+        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+            out.write(buffer, 0, count);
             out.flush();
         }
     }

@@ -14,9 +14,9 @@ public record Event(Instant at, String kind, String subject, Text text) {
 
     /// The JSON for `event` in docs/reference/play-api.md.
     ObjectNode json() {
-        ObjectNode told = JsonNodeFactory.instance.objectNode();
-        told.put("at", at.toString()).put("kind", kind).put("subject", subject);
-        told.putObject("text").put("en", text.en()).put("es", text.es());
-        return told;
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("at", at.toString()).put("kind", kind).put("subject", subject);
+        json.putObject("text").put("en", text.en()).put("es", text.es());
+        return json;
     }
 }

@@ -10,17 +10,17 @@ import tools.jackson.databind.node.ObjectNode;
 /// The last minutes of a cluster: a picture, and all changes since then.
 final class History {
     /// The length of the history.
-    static final Duration LENGTH = Duration.ofMinutes(10);
+    static final Duration RETENTION = Duration.ofMinutes(10);
 
     /// Each new viewer gets all changes, and newer messages wait behind them.
-    private static final long MOST_CHARACTERS = 1_000_000;
+    private static final long CHANGE_CHARACTERS_MAX = 1_000_000;
 
-    private static final int MOST_EVENTS = 500;
+    private static final int EVENTS_MAX = 500;
 
     private final ArrayDeque<Delta> steps = new ArrayDeque<>();
     private final ArrayDeque<Event> events = new ArrayDeque<>();
-    private Picture first = Picture.NONE;
-    private Instant begin = Instant.EPOCH;
+    private Picture baseline = Picture.NONE;
+    private Instant baselineAt = Instant.EPOCH;
     private long characters;
 
     private record Delta(Instant at, ObjectNode changes, long characters) {}
@@ -29,8 +29,8 @@ final class History {
     void reset(Picture picture, Instant at) {
         steps.clear();
         characters = 0;
-        first = picture;
-        begin = at;
+        baseline = picture;
+        baselineAt = at;
     }
 
     /// @param changes the changes, from [Picture#changesSince]
@@ -47,27 +47,27 @@ final class History {
     }
 
     private void evictOldEntries(Instant now) {
-        Instant oldest = now.minus(LENGTH);
+        Instant oldest = now.minus(RETENTION);
         while (!steps.isEmpty()
-                && (characters > MOST_CHARACTERS || steps.getFirst().at().isBefore(oldest))) {
+                && (characters > CHANGE_CHARACTERS_MAX || steps.getFirst().at().isBefore(oldest))) {
             Delta step = steps.remove();
             characters -= step.characters();
-            first = first.withChanges(step.changes());
-            begin = step.at();
+            baseline = baseline.withChanges(step.changes());
+            baselineAt = step.at();
         }
         while (!events.isEmpty()
-                && (events.size() > MOST_EVENTS || events.getFirst().at().isBefore(oldest))) {
+                && (events.size() > EVENTS_MAX || events.getFirst().at().isBefore(oldest))) {
             events.remove();
         }
     }
 
     /// The JSON for `history` in docs/reference/play-api.md.
     ObjectNode json() {
-        ObjectNode told = JsonNodeFactory.instance.objectNode();
-        ArrayNode pictures = told.putArray("pictures").add(first.toJson(begin));
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ArrayNode pictures = json.putArray("pictures").add(baseline.toJson(baselineAt));
         steps.forEach(step -> pictures.add(step.changes()));
-        ArrayNode marks = told.putArray("events");
-        events.forEach(event -> marks.add(event.json()));
-        return told;
+        ArrayNode eventArray = json.putArray("events");
+        events.forEach(event -> eventArray.add(event.json()));
+        return json;
     }
 }

@@ -14,8 +14,8 @@ record ListedTask(JsonObject json, Instant createdAt, Instant since) {
             .thenComparing(ListedTask::id)
             .reversed();
 
-    private static final Set<String> ENDED = Set.of("complete", "shutdown", "failed", "rejected", "remove", "orphaned");
-    private static final Set<String> UNWANTED = Set.of("shutdown", "remove", "orphaned");
+    private static final Set<String> TERMINAL_STATES = Set.of("complete", "shutdown", "failed", "rejected", "remove", "orphaned");
+    private static final Set<String> UNDESIRED_STATES = Set.of("shutdown", "remove", "orphaned");
 
     static ListedTask of(JsonObject json) {
         return new ListedTask(json, time(json, "CreatedAt"), time(json, "Status.Timestamp"));
@@ -46,7 +46,7 @@ record ListedTask(JsonObject json, Instant createdAt, Instant since) {
     }
 
     boolean hasEnded() {
-        return ENDED.contains(json.text("Status.State"));
+        return TERMINAL_STATES.contains(json.text("Status.State"));
     }
 
     boolean hasFailed() {
@@ -60,7 +60,7 @@ record ListedTask(JsonObject json, Instant createdAt, Instant since) {
 
     /// Whether it holds its slot: the leader has neither replaced it nor given it up.
     boolean isDesired() {
-        return !UNWANTED.contains(json.text("DesiredState"));
+        return !UNDESIRED_STATES.contains(json.text("DesiredState"));
     }
 
     /// Whether no node accepts it, or it waits for another service.

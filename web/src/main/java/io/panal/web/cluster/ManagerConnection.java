@@ -35,11 +35,11 @@ final class ManagerConnection implements AutoCloseable {
             .filters(Map.of("type", List.of("node", "service", "network", "task")));
 
     private final DaemonAddress manager;
-    private final BiConsumer<ManagerConnection, Notification> told;
+    private final BiConsumer<ManagerConnection, Notification> listener;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final Map<PicturePart, BlockingQueue<ListQuery>> questions = Stream.of(PicturePart.values())
+    private final Map<PicturePart, BlockingQueue<ListQuery>> queryQueues = Stream.of(PicturePart.values())
             .collect(Collectors.toUnmodifiableMap(part -> part, _ -> new LinkedBlockingQueue<>()));
-    private Optional<Future<?>> listening = Optional.empty();
+    private Optional<Future<?>> eventStream = Optional.empty();
 
     sealed interface Notification {
         /// No event is missed from now on.
@@ -57,11 +57,11 @@ final class ManagerConnection implements AutoCloseable {
         record Lost(IOException failure) implements Notification {}
     }
 
-    /// @param told is called on other threads, also shortly after [#close]
-    ManagerConnection(DaemonAddress manager, BiConsumer<ManagerConnection, Notification> told) {
+    /// @param listener is called on other threads, also shortly after [#close]
+    ManagerConnection(DaemonAddress manager, BiConsumer<ManagerConnection, Notification> listener) {
         this.manager = manager;
-        this.told = told;
-        questions.values().forEach(waiting -> threads.execute(() -> processQueries(waiting)));
+        this.listener = listener;
+        queryQueues.values().forEach(waiting -> threads.execute(() -> processQueries(waiting)));
     }
 
     /// Checks that a manager answers for its cluster.
@@ -83,26 +83,26 @@ final class ManagerConnection implements AutoCloseable {
     }
 
     void submit(ListQuery question) {
-        Optional.ofNullable(questions.get(question.part())).orElseThrow().add(question);
+        Optional.ofNullable(queryQueues.get(question.part())).orElseThrow().add(question);
     }
 
     /// Opens the stream of events. A former one ends when this one is open.
     void openEventStream() {
-        Optional<Future<?>> previous = listening;
-        listening = Optional.of(threads.submit(() -> readEvents(previous)));
+        Optional<Future<?>> previous = eventStream;
+        eventStream = Optional.of(threads.submit(() -> readEvents(previous)));
     }
 
     private void readEvents(Optional<Future<?>> previous) {
         try (var connection = new HttpConnection(manager)) {
             Response stream = get(connection, EVENTS);
-            told.accept(
+            listener.accept(
                     this,
                     new Notification.Listening(
                             stream.headers().getOrDefault("server", "").startsWith("Panal/")));
             previous.ifPresent(other -> other.cancel(true));
             Json.Sequence events = Json.sequence(stream.body());
             for (Object event = events.next(); event != null; event = events.next()) {
-                toNotification(JsonObject.of(event)).ifPresent(change -> told.accept(this, change));
+                toNotification(JsonObject.of(event)).ifPresent(change -> listener.accept(this, change));
             }
             reportFailure(new IOException("the manager has ended its events"));
         } catch (IOException lost) {
@@ -124,7 +124,7 @@ final class ManagerConnection implements AutoCloseable {
     private void processQueries(BlockingQueue<ListQuery> waiting) {
         try (var connection = new HttpConnection(manager)) {
             while (true) {
-                told.accept(this, executeQuery(connection, waiting.take()));
+                listener.accept(this, executeQuery(connection, waiting.take()));
             }
         } catch (IOException lost) {
             reportFailure(lost);
@@ -150,7 +150,7 @@ final class ManagerConnection implements AutoCloseable {
     private void reportFailure(IOException failure) {
         LOG.log(Level.DEBUG, () -> "connection to manager ended reason=%s".formatted(failure.getMessage()));
         if (!Thread.currentThread().isInterrupted()) {
-            told.accept(this, new Notification.Lost(failure));
+            listener.accept(this, new Notification.Lost(failure));
         }
     }
 

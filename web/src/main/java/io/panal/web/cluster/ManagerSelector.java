@@ -19,8 +19,8 @@ public final class ManagerSelector implements AutoCloseable {
     /// A manager that is slower than this counts as gone.
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final AddressSource places;
-    private final ExecutorService asking = Executors.newVirtualThreadPerTaskExecutor();
+    private final AddressSource addressSource;
+    private final ExecutorService probeExecutor = Executors.newVirtualThreadPerTaskExecutor();
     private volatile Optional<DaemonAddress> preferred = Optional.empty();
 
     /// The current addresses of a cluster's managers. There may be other nodes among them, which refuse.
@@ -29,9 +29,9 @@ public final class ManagerSelector implements AutoCloseable {
         List<DaemonAddress> currentAddresses() throws IOException;
     }
 
-    /// @param places current addresses; called by several threads
-    public ManagerSelector(AddressSource places) {
-        this.places = places;
+    /// @param addressSource current addresses; called by several threads
+    public ManagerSelector(AddressSource addressSource) {
+        this.addressSource = addressSource;
     }
 
     /// @param manager a manager that is known to answer at present
@@ -48,13 +48,13 @@ public final class ManagerSelector implements AutoCloseable {
         if (good.isPresent()) {
             return good.get();
         }
-        List<DaemonAddress> known = places.currentAddresses();
+        List<DaemonAddress> known = addressSource.currentAddresses();
         return known.size() == 1 ? known.getFirst() : probeAll();
     }
 
     /// Asks all, and returns the first that answers.
     DaemonAddress probeAll() throws IOException {
-        List<DaemonAddress> known = places.currentAddresses();
+        List<DaemonAddress> known = addressSource.currentAddresses();
         if (known.isEmpty()) {
             throw new IOException("");
         }
@@ -62,7 +62,7 @@ public final class ManagerSelector implements AutoCloseable {
                 .<Callable<DaemonAddress>>map(manager -> () -> ManagerConnection.probe(manager))
                 .toList();
         try {
-            return asking.invokeAny(probes, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return probeExecutor.invokeAny(probes, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException refused) {
             throw unwrapFailure(refused);
         } catch (TimeoutException _) {
@@ -88,6 +88,6 @@ public final class ManagerSelector implements AutoCloseable {
 
     @Override
     public void close() {
-        asking.shutdownNow();
+        probeExecutor.shutdownNow();
     }
 }

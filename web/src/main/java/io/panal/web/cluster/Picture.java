@@ -91,7 +91,7 @@ record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String>
         return JsonNodeFactory.instance.objectNode().put("at", at.toString());
     }
 
-    private void putReachability(ObjectNode told) {
-        told.put("reachable", readError.isEmpty()).put("message", readError.orElse(""));
+    private void putReachability(ObjectNode json) {
+        json.put("reachable", readError.isEmpty()).put("message", readError.orElse(""));
     }
 }

@@ -35,11 +35,11 @@ final class PictureChanges {
     }
 
     private void compareReachability() {
-        Optional<String> was = before.picture().readError();
-        Optional<String> is = after.picture().readError();
-        if (was.isEmpty() && is.isPresent()) {
-            add("leader", "", "No manager responds: " + is.get(), "Ningún manager responde: " + is.get());
-        } else if (was.isPresent() && is.isEmpty()) {
+        Optional<String> previousError = before.picture().readError();
+        Optional<String> currentError = after.picture().readError();
+        if (previousError.isEmpty() && currentError.isPresent()) {
+            add("leader", "", "No manager responds: " + currentError.get(), "Ningún manager responde: " + currentError.get());
+        } else if (previousError.isPresent() && currentError.isEmpty()) {
             add("leader", "", "The managers respond again", "Los managers vuelven a responder");
         }
     }
@@ -180,11 +180,11 @@ final class PictureChanges {
     }
 
     /// Pairs of old and new objects; reports removed ones.
-    private void compareExisting(PicturePart part, BiConsumer<ObjectNode, ObjectNode> pair) {
+    private void compareExisting(PicturePart part, BiConsumer<ObjectNode, ObjectNode> comparison) {
         before.picture().part(part).forEach((id, old) -> {
             ObjectNode now = after.picture().part(part).get(id);
             if (now != null) {
-                pair.accept(old, now);
+                comparison.accept(old, now);
                 return;
             }
             String name = text(old, "name");

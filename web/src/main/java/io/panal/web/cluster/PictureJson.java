@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Converts the Engine API's lists into a picture's objects.
 final class PictureJson {
-    private static final String STACK = "com.docker.stack.namespace";
+    private static final String STACK_LABEL = "com.docker.stack.namespace";
 
     private PictureJson() {}
 
@@ -25,60 +25,60 @@ final class PictureJson {
     }
 
     private static ObjectNode node(JsonObject node) {
-        ObjectNode drawn = object(node.text("ID"), node.text("Description.Hostname"));
-        drawn.put("role", node.text("Spec.Role"));
-        drawn.put("leader", node.isTrue("ManagerStatus.Leader"));
-        drawn.put("state", node.text("Status.State"));
-        drawn.put("availability", node.text("Spec.Availability"));
-        drawn.put("reachability", node.text("ManagerStatus.Reachability"));
-        drawn.put("address", node.text("Status.Addr"));
-        drawn.put("cpus", node.number("Description.Resources.NanoCPUs") / 1e9);
-        drawn.put("memory", node.number("Description.Resources.MemoryBytes"));
-        drawn.put("version", node.text("Description.Engine.EngineVersion"));
-        ObjectNode labels = drawn.putObject("labels");
+        ObjectNode json = object(node.text("ID"), node.text("Description.Hostname"));
+        json.put("role", node.text("Spec.Role"));
+        json.put("leader", node.isTrue("ManagerStatus.Leader"));
+        json.put("state", node.text("Status.State"));
+        json.put("availability", node.text("Spec.Availability"));
+        json.put("reachability", node.text("ManagerStatus.Reachability"));
+        json.put("address", node.text("Status.Addr"));
+        json.put("cpus", node.number("Description.Resources.NanoCPUs") / 1e9);
+        json.put("memory", node.number("Description.Resources.MemoryBytes"));
+        json.put("version", node.text("Description.Engine.EngineVersion"));
+        ObjectNode labels = json.putObject("labels");
         new TreeMap<>(node.strings("Spec.Labels")).forEach(labels::put);
-        return drawn;
+        return json;
     }
 
     /// @param networks the networks from [#networks], because a service may refer to one by its name
     static ObjectNode service(JsonObject service, ServiceHealth health, Map<String, ObjectNode> networks) {
-        ObjectNode drawn = object(service.text("ID"), service.text("Spec.Name"));
-        drawn.put("stack", service.strings("Spec.Labels").getOrDefault(STACK, ""));
+        ObjectNode json = object(service.text("ID"), service.text("Spec.Name"));
+        json.put("stack", service.strings("Spec.Labels").getOrDefault(STACK_LABEL, ""));
         Optional<String> name =
                 service.tree("Spec.Mode").map().keySet().stream().findFirst();
-        drawn.put("mode", name.map(PictureJson::mode).orElse("replicated"));
-        drawn.put("wanted", health.desiredCount());
-        drawn.put("running", health.runningCount());
-        drawn.put("completed", health.completedCount());
-        drawn.put("condition", health.condition().apiName());
-        drawn.set("failures", health.failures().map(PictureJson::failures).orElse(null));
-        drawn.put("image", withoutDigest(service.text("Spec.TaskTemplate.ContainerSpec.Image")));
-        ArrayNode ports = drawn.putArray("ports");
+        json.put("mode", name.map(PictureJson::mode).orElse("replicated"));
+        json.put("wanted", health.desiredCount());
+        json.put("running", health.runningCount());
+        json.put("completed", health.completedCount());
+        json.put("condition", health.condition().apiName());
+        json.set("failures", health.failures().map(PictureJson::failures).orElse(null));
+        json.put("image", withoutDigest(service.text("Spec.TaskTemplate.ContainerSpec.Image")));
+        ArrayNode ports = json.putArray("ports");
         for (JsonObject port : service.trees("Endpoint.Ports")) {
             ports.addObject()
                     .put("published", port.number("PublishedPort"))
                     .put("target", port.number("TargetPort"))
                     .put("protocol", port.text("Protocol"));
         }
-        ArrayNode joined = drawn.putArray("networks");
+        ArrayNode joined = json.putArray("networks");
         for (JsonObject network : service.trees("Spec.TaskTemplate.Networks")) {
             joined.add(resolveNetworkId(network.text("Target"), networks));
         }
-        drawn.put("update", service.text("UpdateStatus.State"));
-        drawn.put("updateMessage", service.text("UpdateStatus.Message"));
-        drawn.put("updatedAt", service.text("UpdatedAt"));
+        json.put("update", service.text("UpdateStatus.State"));
+        json.put("updateMessage", service.text("UpdateStatus.Message"));
+        json.put("updatedAt", service.text("UpdatedAt"));
         if (service.has("UpdatedBy")) {
-            drawn.put("updatedBy", service.text("UpdatedBy"));
+            json.put("updatedBy", service.text("UpdatedBy"));
         }
         if (service.strings("Spec.Labels").containsKey(Label.SCALE_MAX.key())) {
-            drawn.put("scalesByLoad", true);
+            json.put("scalesByLoad", true);
         }
-        drawn.put("canRollBack", service.has("PreviousSpec"));
+        json.put("canRollBack", service.has("PreviousSpec"));
         JsonObject container = service.tree("Spec.TaskTemplate.ContainerSpec");
-        drawn.set("secrets", names(container.trees("Secrets").stream(), "SecretName"));
-        drawn.set("configs", names(container.trees("Configs").stream(), "ConfigName"));
-        drawn.set("volumes", names(container.trees("Mounts").stream().filter(PictureJson::isVolume), "Source"));
-        return drawn;
+        json.set("secrets", names(container.trees("Secrets").stream(), "SecretName"));
+        json.set("configs", names(container.trees("Configs").stream(), "ConfigName"));
+        json.set("volumes", names(container.trees("Mounts").stream().filter(PictureJson::isVolume), "Source"));
+        return json;
     }
 
     private static boolean isVolume(JsonObject mount) {
@@ -95,15 +95,15 @@ final class PictureJson {
     }
 
     private static ObjectNode failures(ServiceHealth.Failures failures) {
-        ObjectNode drawn = JsonNodeFactory.instance.objectNode();
-        drawn.put("count", failures.count());
-        drawn.put("atLeast", failures.isAtLeast());
-        drawn.put("at", failures.at().toString());
-        drawn.put("task", failures.last().map(ListedTask::id).orElse(""));
-        drawn.putNull("exit");
-        failures.last().ifPresent(task -> task.exitCode().ifPresent(status -> drawn.put("exit", status)));
-        drawn.put("error", failures.last().map(ListedTask::error).orElse(""));
-        return drawn;
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("count", failures.count());
+        json.put("atLeast", failures.isAtLeast());
+        json.put("at", failures.at().toString());
+        json.put("task", failures.last().map(ListedTask::id).orElse(""));
+        json.putNull("exit");
+        failures.last().ifPresent(task -> task.exitCode().ifPresent(status -> json.put("exit", status)));
+        json.put("error", failures.last().map(ListedTask::error).orElse(""));
+        return json;
     }
 
     /// `ReplicatedJob` becomes `replicated-job`, similar to `docker service ls`.
@@ -128,37 +128,37 @@ final class PictureJson {
 
     /// A service's current and future tasks. A slot without one shows the last task that ended on its own.
     static Map<String, ObjectNode> tasks(JsonObject service, Collection<ListedTask> tasks, DownNodes down) {
-        List<ListedTask> shown = new ArrayList<>();
+        List<ListedTask> visibleTasks = new ArrayList<>();
         for (TaskSlot slot : TaskSlot.of(service, tasks)) {
             List<ListedTask> current =
                     slot.tasks().stream().filter(task -> !task.hasEnded()).toList();
-            shown.addAll(current);
+            visibleTasks.addAll(current);
             if (current.isEmpty() && slot.tasks().getFirst().hasEndedByItself()) {
-                shown.add(slot.tasks().getFirst());
+                visibleTasks.add(slot.tasks().getFirst());
             }
         }
-        return byId(shown.stream().map(task -> task(task, down)).toList());
+        return byId(visibleTasks.stream().map(task -> task(task, down)).toList());
     }
 
     static ObjectNode task(ListedTask listed, DownNodes down) {
         JsonObject task = listed.json();
-        ObjectNode drawn = JsonNodeFactory.instance.objectNode();
-        drawn.put("id", task.text("ID"));
-        drawn.put("service", task.text("ServiceID"));
-        drawn.put("slot", task.number("Slot"));
-        drawn.put("node", task.text("NodeID"));
-        drawn.put("state", task.text("Status.State"));
-        drawn.put("wanted", task.text("DesiredState"));
-        drawn.put("image", withoutDigest(task.text("Spec.ContainerSpec.Image")));
-        drawn.put("health", health(task));
-        drawn.put("since", task.text("Status.Timestamp"));
-        drawn.put("message", task.text("Status.Message"));
-        drawn.put("error", listed.error());
-        drawn.putNull("exit");
-        listed.exitCode().ifPresent(status -> drawn.put("exit", status));
-        drawn.put("createdAt", task.text("CreatedAt"));
-        drawn.put("stranded", down.isStranded(listed));
-        return drawn;
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("id", task.text("ID"));
+        json.put("service", task.text("ServiceID"));
+        json.put("slot", task.number("Slot"));
+        json.put("node", task.text("NodeID"));
+        json.put("state", task.text("Status.State"));
+        json.put("wanted", task.text("DesiredState"));
+        json.put("image", withoutDigest(task.text("Spec.ContainerSpec.Image")));
+        json.put("health", health(task));
+        json.put("since", task.text("Status.Timestamp"));
+        json.put("message", task.text("Status.Message"));
+        json.put("error", listed.error());
+        json.putNull("exit");
+        listed.exitCode().ifPresent(status -> json.put("exit", status));
+        json.put("createdAt", task.text("CreatedAt"));
+        json.put("stranded", down.isStranded(listed));
+        return json;
     }
 
     /// In a swarm a task is running once its health check has succeeded, and ends if the check fails. The API does
@@ -189,12 +189,12 @@ final class PictureJson {
     }
 
     private static ObjectNode network(JsonObject network) {
-        ObjectNode drawn = object(network.text("Id"), network.text("Name"));
-        drawn.put("driver", network.text("Driver"));
-        drawn.put("scope", network.text("Scope"));
+        ObjectNode json = object(network.text("Id"), network.text("Name"));
+        json.put("driver", network.text("Driver"));
+        json.put("scope", network.text("Scope"));
         List<JsonObject> pools = network.trees("IPAM.Config");
-        drawn.put("subnet", pools.isEmpty() ? "" : pools.getFirst().text("Subnet"));
-        return drawn;
+        json.put("subnet", pools.isEmpty() ? "" : pools.getFirst().text("Subnet"));
+        return json;
     }
 
     private static ObjectNode object(String id, String name) {

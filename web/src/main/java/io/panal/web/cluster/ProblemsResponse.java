@@ -14,7 +14,7 @@ import java.util.Optional;
 /// @param lists false for Docker, for which the page has rules of its own
 public record ProblemsResponse(boolean lists, List<Entry> problems) {
     /// Their causes quote restic or a receiver, and so may contain credentials.
-    private static final List<String> NOT_FOR_READERS = List.of("volumes", "backup", "alerts");
+    private static final List<String> SENSITIVE_KINDS = List.of("volumes", "backup", "alerts");
 
     /// @param type the type of the object
     /// @param cause empty, as is the cure, if the visitor may not read it
@@ -42,7 +42,7 @@ public record ProblemsResponse(boolean lists, List<Entry> problems) {
     }
 
     private static Entry toEntry(JsonObject problem, ProblemList list, boolean isReader) {
-        boolean isHidden = isReader && NOT_FOR_READERS.contains(problem.text("Kind"));
+        boolean isHidden = isReader && SENSITIVE_KINDS.contains(problem.text("Kind"));
         return new Entry(
                 problem.text("ID"),
                 problem.text("Severity"),

@@ -9,16 +9,16 @@ import java.util.function.Predicate;
 /// What must be read again of one list. One question is under way at a time, so answers come in order.
 final class RefreshBacklog {
     /// More ids make too long a request.
-    private static final int MOST_NAMED = 50;
+    private static final int FILTER_IDS_MAX = 50;
 
     private final PicturePart part;
     private final Set<String> services = new HashSet<>();
-    private boolean isAll;
+    private boolean needsFullList;
     private boolean isUrgent;
     private Optional<Duration> dueSince = Optional.empty();
-    private Optional<InFlightRequest> open = Optional.empty();
+    private Optional<InFlightRequest> inFlight = Optional.empty();
     private Optional<Duration> readAt = Optional.empty();
-    private Duration took = Duration.ZERO;
+    private Duration lastLatency = Duration.ZERO;
 
     private record InFlightRequest(Duration at, Duration dueSince) {}
 
@@ -27,7 +27,7 @@ final class RefreshBacklog {
     }
 
     void markAllStale(Duration now) {
-        isAll = true;
+        needsFullList = true;
         isUrgent = true;
         dueSince = Optional.of(dueSince.orElse(now));
     }
@@ -44,7 +44,7 @@ final class RefreshBacklog {
 
     void forget(Predicate<String> isGone) {
         services.removeIf(isGone);
-        dueSince = isAll || !services.isEmpty() ? dueSince : Optional.empty();
+        dueSince = needsFullList || !services.isEmpty() ? dueSince : Optional.empty();
     }
 
     boolean isDue() {
@@ -58,30 +58,30 @@ final class RefreshBacklog {
     /// What is due; of nodes at least the managers. Whatever is added from now on needs another question.
     ListQuery startRequest(Duration now) {
         ListQuery question;
-        if (isAll || services.size() > MOST_NAMED) {
+        if (needsFullList || services.size() > FILTER_IDS_MAX) {
             question = new ListQuery.All(part);
         } else {
             question =
                     part == PicturePart.NODES ? new ListQuery.ManagerNodes() : new ListQuery.OfServices(part, services);
         }
-        open = Optional.of(new InFlightRequest(now, dueSince.orElse(now)));
+        inFlight = Optional.of(new InFlightRequest(now, dueSince.orElse(now)));
         services.clear();
-        isAll = false;
+        needsFullList = false;
         isUrgent = false;
         dueSince = Optional.empty();
         return question;
     }
 
     void onResponse(Duration now) {
-        Duration began = open.orElseThrow().at();
+        Duration began = inFlight.orElseThrow().at();
         readAt = Optional.of(began);
-        took = now.minus(began);
-        open = Optional.empty();
+        lastLatency = now.minus(began);
+        inFlight = Optional.empty();
     }
 
     /// When the question that is under way was asked.
     Optional<Duration> inFlightSince() {
-        return open.map(InFlightRequest::at);
+        return inFlight.map(InFlightRequest::at);
     }
 
     /// When the last question that has its answer was asked.
@@ -91,11 +91,11 @@ final class RefreshBacklog {
 
     /// How long the last answer took.
     Duration lastLatency() {
-        return took;
+        return lastLatency;
     }
 
     /// When the oldest change became known that no answer contains yet.
     Optional<Duration> behindSince() {
-        return open.map(InFlightRequest::dueSince).or(() -> dueSince);
+        return inFlight.map(InFlightRequest::dueSince).or(() -> dueSince);
     }
 }

@@ -17,9 +17,9 @@ import java.util.function.Predicate;
 /// tasks, so
 /// there it asks for all tasks up to five times a second.
 final class RefreshSchedule {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-    private static final Duration EVENT_DELAY = Duration.ofMillis(100);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+    private static final Duration TASK_POLL_INTERVAL_MIN = Duration.ofMillis(200);
+    private static final Duration EVENT_REFRESH_INTERVAL_MIN = Duration.ofMillis(100);
+    private static final Duration REFRESH_INTERVAL_MAX = Duration.ofSeconds(2);
 
     private final Map<PicturePart, RefreshBacklog> backlogs = new EnumMap<>(PicturePart.class);
     private boolean hasTaskEvents;
@@ -78,20 +78,20 @@ final class RefreshSchedule {
         if (isComplete()) {
             backlog(PicturePart.TASKS).forget(isKnown.negate());
         }
-        List<ListQuery> questions = new ArrayList<>();
+        List<ListQuery> requests = new ArrayList<>();
         for (PicturePart part : PicturePart.values()) {
             if (nextRequestTime(part, now, isWatched).filter(at -> at.compareTo(now) <= 0).isPresent()) {
                 if (isPolled(part)) {
                     backlog(part).markAllStale(now);
                 }
-                questions.add(backlog(part).startRequest(now));
+                requests.add(backlog(part).startRequest(now));
             }
         }
-        return questions;
+        return requests;
     }
 
-    void onResponse(ListQuery question, Duration now) {
-        backlog(question.part()).onResponse(now);
+    void onResponse(ListQuery request, Duration now) {
+        backlog(request.part()).onResponse(now);
     }
 
     /// When to ask next, unless an event or an answer comes first.
@@ -112,23 +112,23 @@ final class RefreshSchedule {
         if (part != PicturePart.NODES && !isComplete()) {
             return Optional.empty();
         }
-        return refreshInterval(part).map(pause -> backlog.readAt().orElseThrow().plus(isWatched ? pause : LONGEST_PAUSE));
+        return refreshInterval(part).map(pause -> backlog.readAt().orElseThrow().plus(isWatched ? pause : REFRESH_INTERVAL_MAX));
     }
 
     /// From one question to the next: longer if answers keep the engine busy, but not if they only travel for long.
     private Optional<Duration> refreshInterval(PicturePart part) {
         Duration work = backlog(part).lastLatency().minus(backlog(PicturePart.NODES).lastLatency());
         if (isPolled(part)) {
-            return Optional.of(clampInterval(work.multipliedBy(10), POLL_INTERVAL));
+            return Optional.of(clampInterval(work.multipliedBy(10), TASK_POLL_INTERVAL_MIN));
         }
         if (backlog(part).isUrgent()) {
-            return Optional.of(clampInterval(work.multipliedBy(4), EVENT_DELAY));
+            return Optional.of(clampInterval(work.multipliedBy(4), EVENT_REFRESH_INTERVAL_MIN));
         }
-        return part == PicturePart.NODES || backlog(part).isDue() ? Optional.of(LONGEST_PAUSE) : Optional.empty();
+        return part == PicturePart.NODES || backlog(part).isDue() ? Optional.of(REFRESH_INTERVAL_MAX) : Optional.empty();
     }
 
-    private static Duration clampInterval(Duration pause, Duration least) {
-        return Collections.min(List.of(Collections.max(List.of(pause, least)), LONGEST_PAUSE));
+    private static Duration clampInterval(Duration interval, Duration minimum) {
+        return Collections.min(List.of(Collections.max(List.of(interval, minimum)), REFRESH_INTERVAL_MAX));
     }
 
     private boolean isPolled(PicturePart part) {

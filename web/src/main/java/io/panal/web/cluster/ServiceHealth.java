@@ -164,10 +164,10 @@ final class ServiceHealth {
         boolean isLooping = slot.isCrashLooping(now);
         List<ListedTask> failed = new ArrayList<>(isLooping ? slot.crashedTasks() : List.of());
         if (!isLooping) {
-            boolean isOpen = isLacking && slot.isGivenUp();
+            boolean isUnrecovered = isLacking && slot.isGivenUp();
             slot.tasks().stream()
                     .filter(task -> task.hasFailed()
-                            && (isOpen || task.since().plus(FAILURE_RETENTION).isAfter(now)))
+                            && (isUnrecovered || task.since().plus(FAILURE_RETENTION).isAfter(now)))
                     .forEach(failed::add);
         }
         if (failed.isEmpty() && !isLooping) {
@@ -175,11 +175,11 @@ final class ServiceHealth {
         }
         ListedTask oldest = slot.tasks().getLast();
         Instant begin = ListedTask.time(service, service.has("JobStatus") ? "JobStatus.LastExecution" : "CreatedAt");
-        boolean isCut = failed.contains(oldest) && oldest.createdAt().isAfter(begin.plus(FIRST_TASK_WINDOW));
+        boolean isHistoryTruncated = failed.contains(oldest) && oldest.createdAt().isAfter(begin.plus(FIRST_TASK_WINDOW));
         Optional<ListedTask> last = failed.stream().max(Comparator.comparing(ListedTask::since));
         return Optional.of(new Failures(
                 Math.max(failed.size(), slot.hasLeaderCrashCount() ? slot.crashCount() : 0),
-                isCut && !slot.hasLeaderCrashCount(),
+                isHistoryTruncated && !slot.hasLeaderCrashCount(),
                 last.map(ListedTask::since).orElse(slot.head().createdAt()),
                 last));
     }

@@ -14,7 +14,7 @@ import java.util.Map;
 ///
 /// @param tasks newest first; not empty
 record TaskSlot(List<ListedTask> tasks) {
-    private static final Duration DEFAULT_DELAY = Duration.ofSeconds(5);
+    private static final Duration DEFAULT_RESTART_DELAY = Duration.ofSeconds(5);
 
     TaskSlot {
         tasks = tasks.stream().sorted(ListedTask.NEWEST_FIRST).toList();
@@ -80,7 +80,7 @@ record TaskSlot(List<ListedTask> tasks) {
     /// The API does not say when an ended task began to run, but it waited for the restart delay at least.
     private static boolean wasShortLived(ListedTask task) {
         String path = "Spec.RestartPolicy.Delay";
-        Duration delay = task.json().has(path) ? Duration.ofNanos(task.json().number(path)) : DEFAULT_DELAY;
+        Duration delay = task.json().has(path) ? Duration.ofNanos(task.json().number(path)) : DEFAULT_RESTART_DELAY;
         return task.hasState("rejected")
                 || task.since().isBefore(task.createdAt().plus(delay).plus(Task.Timing.STABLE_RUN));
     }

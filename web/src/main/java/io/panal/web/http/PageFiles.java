@@ -16,7 +16,7 @@ import java.util.zip.GZIPOutputStream;
 /// The files of the built page, which are small enough to stay in memory, compressed.
 public final class PageFiles {
     private static final String INDEX = "/index.html";
-    private static final Map<String, String> TYPES = Map.of(
+    private static final Map<String, String> CONTENT_TYPES_BY_EXTENSION = Map.of(
             "html", "text/html; charset=utf-8",
             "js", "text/javascript; charset=utf-8",
             "css", "text/css; charset=utf-8",
@@ -26,25 +26,25 @@ public final class PageFiles {
             "woff2", "font/woff2",
             "txt", "text/plain; charset=utf-8");
     /// The page loads nothing from other sites, and other sites cannot frame it.
-    private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline';"
+    private static final String CONTENT_SECURITY_POLICY = "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline';"
             + " img-src 'self' data: blob:; font-src 'self' data:; connect-src 'self'; worker-src 'self' blob:;"
             + " form-action 'none'; frame-ancestors 'none'; base-uri 'none'";
 
     private final Map<String, Path> files;
-    private final Map<Path, byte[]> compressed = new ConcurrentHashMap<>();
+    private final Map<Path, byte[]> gzipCache = new ConcurrentHashMap<>();
 
     private PageFiles(Map<String, Path> files) {
         this.files = Map.copyOf(files);
     }
 
-    /// @param place the directory with the built page
+    /// @param pageDirectory the directory with the built page
     /// @throws IOException if it contains no page
-    public static PageFiles of(Path place) throws IOException {
-        if (!Files.exists(place.resolve("index.html"))) {
-            throw new IOException("the page has not been built: there is no index.html in " + place);
+    public static PageFiles of(Path pageDirectory) throws IOException {
+        if (!Files.exists(pageDirectory.resolve("index.html"))) {
+            throw new IOException("the page has not been built: there is no index.html in " + pageDirectory);
         }
         // A walk does not follow links to directories.
-        Path directory = place.toRealPath();
+        Path directory = pageDirectory.toRealPath();
         Map<String, Path> files = new TreeMap<>();
         try (Stream<Path> all = Files.walk(directory)) {
             all.filter(Files::isRegularFile).forEach(file -> files.put("/" + directory.relativize(file), file));
@@ -65,12 +65,12 @@ public final class PageFiles {
         }
         String name = isFile ? exchange.path() : INDEX;
         Path file = Optional.ofNullable(files.get(name)).orElseThrow();
-        exchange.responseHeader("Content-Security-Policy", POLICY);
+        exchange.responseHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY);
         exchange.responseHeader("Referrer-Policy", "no-referrer");
         // Except for the page itself, file names contain a hash of their content.
         exchange.responseHeader(
                 "Cache-Control", name.equals(INDEX) ? "no-cache" : "public, max-age=31536000, immutable");
-        String type = TYPES.getOrDefault(name.substring(name.lastIndexOf('.') + 1), "application/octet-stream");
+        String type = CONTENT_TYPES_BY_EXTENSION.getOrDefault(name.substring(name.lastIndexOf('.') + 1), "application/octet-stream");
         if (exchange.header("Accept-Encoding").orElse("").contains("gzip")) {
             exchange.responseHeader("Content-Encoding", "gzip");
             exchange.respond(200, type, cachedGzipOf(file));
@@ -80,15 +80,15 @@ public final class PageFiles {
     }
 
     private byte[] cachedGzipOf(Path file) throws IOException {
-        byte[] there = compressed.get(file);
-        if (there != null) {
-            return there;
+        byte[] cached = gzipCache.get(file);
+        if (cached != null) {
+            return cached;
         }
         var bytes = new ByteArrayOutputStream();
         try (var zip = new GZIPOutputStream(bytes)) {
             zip.write(Files.readAllBytes(file));
         }
-        compressed.put(file, bytes.toByteArray());
+        gzipCache.put(file, bytes.toByteArray());
         return bytes.toByteArray();
     }
 }

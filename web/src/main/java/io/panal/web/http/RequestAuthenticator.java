@@ -17,7 +17,7 @@ import java.util.Optional;
 public record RequestAuthenticator(Tokens tokens, boolean isTls) {
     /// Headers of every answer; only [PageFiles] replaces them. Bytes of machines, containers and engines thus
     /// never run as a page of this origin.
-    public static final Map<String, String> HEADERS = Map.of(
+    public static final Map<String, String> SECURITY_HEADERS = Map.of(
             "Content-Security-Policy", "sandbox; default-src 'none'; frame-ancestors 'none'",
             "X-Content-Type-Options", "nosniff",
             "Cache-Control", "no-store");
@@ -40,13 +40,13 @@ public record RequestAuthenticator(Tokens tokens, boolean isTls) {
 
     /// The token is in the header `Authorization`, or in the query: a browser's websockets cannot set headers.
     public VisitorRole role(Exchange exchange) {
-        String shown = exchange.header("Authorization")
+        String token = exchange.header("Authorization")
                 .map(value -> value.replaceFirst("^Bearer ", ""))
                 .orElseGet(() -> exchange.query().text("token"));
-        if (equalsInConstantTime(shown, tokens.teacher())) {
+        if (equalsInConstantTime(token, tokens.teacher())) {
             return VisitorRole.TEACHER;
         }
-        return equalsInConstantTime(shown, tokens.student()) ? VisitorRole.STUDENT : VisitorRole.NONE;
+        return equalsInConstantTime(token, tokens.student()) ? VisitorRole.STUDENT : VisitorRole.NONE;
     }
 
     /// Whether the browser runs on this host.
@@ -62,7 +62,7 @@ public record RequestAuthenticator(Tokens tokens, boolean isTls) {
         return host.equals("localhost") || host.equals("127.0.0.1") || host.equals("[::1]");
     }
 
-    private static boolean equalsInConstantTime(String shown, String known) {
-        return MessageDigest.isEqual(shown.getBytes(StandardCharsets.UTF_8), known.getBytes(StandardCharsets.UTF_8));
+    private static boolean equalsInConstantTime(String actual, String expected) {
+        return MessageDigest.isEqual(actual.getBytes(StandardCharsets.UTF_8), expected.getBytes(StandardCharsets.UTF_8));
     }
 }

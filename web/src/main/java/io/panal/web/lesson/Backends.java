@@ -5,10 +5,10 @@ import tools.jackson.databind.JsonNode;
 
 /// Chooses the template for the machines that a course expects.
 final class Backends {
-    private static final String ONE_MACHINE = "1-machine-without-swarm";
-    private static final String TWO_MACHINES = "2-machines-without-swarm";
+    private static final String ONE_MACHINE_TEMPLATE = "1-machine-without-swarm";
+    private static final String TWO_MACHINES_TEMPLATE = "2-machines-without-swarm";
     /// Killercoda's `ubuntu` in all sizes, and Katacoda's environments with Docker. All of our machines match them.
-    private static final Pattern WITH_DOCKER = Pattern.compile("(ubuntu|docker|bash|coreos|linux).*");
+    private static final Pattern DOCKER_IMAGE_IDS = Pattern.compile("(ubuntu|docker|bash|coreos|linux).*");
 
     private Backends() {}
 
@@ -21,10 +21,10 @@ final class Backends {
         }
         String image = backend.path("imageid").asString("ubuntu");
         if (image.equals("docker-swarm")) {
-            return TWO_MACHINES;
+            return TWO_MACHINES_TEMPLATE;
         }
-        if (WITH_DOCKER.matcher(image).matches()) {
-            return ONE_MACHINE;
+        if (DOCKER_IMAGE_IDS.matcher(image).matches()) {
+            return ONE_MACHINE_TEMPLATE;
         }
         throw new InvalidCourseException(
                 "it needs \"%s\", which is not available. If it only needs Docker, add a \"template\" to its backend"

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 /// @param root   the directory of all courses, without links
 /// @param folder the course's directory in it
 record CourseFolder(Path root, Path folder) {
-    private static final long LONGEST_BYTES = 1 << 20;
-    private static final Pattern LANGUAGE = Pattern.compile("[a-z]{2,3}(-[A-Za-z]{2,4})?");
+    private static final long TEXT_BYTES_MAX = 1 << 20;
+    private static final Pattern LANGUAGE_TAG = Pattern.compile("[a-z]{2,3}(-[A-Za-z]{2,4})?");
 
     /// An existing file.
     ///
@@ -41,8 +41,8 @@ record CourseFolder(Path root, Path folder) {
 
     String readText(String name) throws IOException {
         Path file = file(name);
-        if (Files.size(file) > LONGEST_BYTES) {
-            throw new InvalidCourseException("%s is longer than %d bytes".formatted(name, LONGEST_BYTES));
+        if (Files.size(file) > TEXT_BYTES_MAX) {
+            throw new InvalidCourseException("%s is longer than %d bytes".formatted(name, TEXT_BYTES_MAX));
         }
         try {
             return Files.readString(file);
@@ -54,18 +54,18 @@ record CourseFolder(Path root, Path folder) {
     /// A text with its translations, which are beside it: `text.es.md` for `text.md`.
     LocalizedText readLocalized(String name) throws IOException {
         Map<String, String> texts = new TreeMap<>();
-        texts.put(LocalizedText.COMMON, readText(name));
+        texts.put(LocalizedText.DEFAULT_LANGUAGE, readText(name));
         Path file = file(name);
         String fileName = file.getFileName().toString();
         int dot = fileName.lastIndexOf('.') < 0 ? fileName.length() : fileName.lastIndexOf('.');
         String before = fileName.substring(0, dot) + ".";
         String after = fileName.substring(dot);
         String folderOfName = name.substring(0, name.length() - fileName.length());
-        for (Path each : Directories.list(file.resolveSibling("."))) {
-            String other = each.getFileName().toString();
+        for (Path sibling : Directories.list(file.resolveSibling("."))) {
+            String other = sibling.getFileName().toString();
             if (other.startsWith(before) && other.endsWith(after) && other.length() > fileName.length()) {
                 String language = other.substring(before.length(), other.length() - after.length());
-                if (LANGUAGE.matcher(language).matches()) {
+                if (LANGUAGE_TAG.matcher(language).matches()) {
                     texts.put(language, readText(folderOfName + other));
                 }
             }
@@ -93,8 +93,8 @@ record CourseFolder(Path root, Path folder) {
         try (Stream<Path> files = Files.walk(assets)) {
             all = files.filter(Files::isRegularFile).toList();
         }
-        for (Path each : all) {
-            Path name = assets.relativize(each);
+        for (Path candidate : all) {
+            Path name = assets.relativize(candidate);
             if (matcher.matches(name)) {
                 found.put(name.toString(), file("assets/" + name));
             }

@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class CourseReader {
     static final String INDEX = "index.json";
 
-    private static final Pattern HOST = Pattern.compile("host0?([1-9])");
+    private static final Pattern HOST_KEY = Pattern.compile("host0?([1-9])");
     private static final JsonMapper JSON = JsonMapper.shared();
 
     private final CourseFolder files;
@@ -86,29 +86,29 @@ final class CourseReader {
         return new LocalizedText(Map.of("en", "Step " + step, "es", "Paso " + step));
     }
 
-    private Step parseStep(JsonNode step, String where, LocalizedText untitled) throws IOException {
-        String text = stringField(step, "text", where).orElseThrow(() -> new InvalidCourseException(where + " has no text"));
-        Optional<String> hint = stringField(step, "hint", where)
+    private Step parseStep(JsonNode step, String jsonPath, LocalizedText defaultTitle) throws IOException {
+        String text = stringField(step, "text", jsonPath).orElseThrow(() -> new InvalidCourseException(jsonPath + " has no text"));
+        Optional<String> hint = stringField(step, "hint", jsonPath)
                 .or(() -> Optional.ofNullable(step.get("answer"))
                         .filter(JsonNode::isString)
                         .map(JsonNode::stringValue));
         Scripts scripts = new Scripts(
-                readScript(step, "foreground", "code", where),
-                readScript(step, "background", "courseData", where),
-                readScript(step, "verify", "verify", where),
-                readScript(step, "solution", "solution", where));
+                readScript(step, "foreground", "code", jsonPath),
+                readScript(step, "background", "courseData", jsonPath),
+                readScript(step, "verify", "verify", jsonPath),
+                readScript(step, "solution", "solution", jsonPath));
         return new Step(
-                localizedField(step, "title").orElse(untitled),
+                localizedField(step, "title").orElse(defaultTitle),
                 files.readLocalized(text),
                 hint.isPresent() ? Optional.of(files.readLocalized(hint.orElseThrow())) : Optional.empty(),
                 files.directoryOf(text),
                 scripts);
     }
 
-    private Optional<Script> readScript(JsonNode step, String key, String previous, String where) throws IOException {
-        Optional<String> file = stringField(step, key, where);
+    private Optional<Script> readScript(JsonNode step, String key, String legacyKey, String jsonPath) throws IOException {
+        Optional<String> file = stringField(step, key, jsonPath);
         if (file.isEmpty()) {
-            file = stringField(step, previous, where);
+            file = stringField(step, legacyKey, jsonPath);
         }
         if (file.isEmpty()) {
             return Optional.empty();
@@ -117,8 +117,8 @@ final class CourseReader {
         try {
             return Optional.of(Script.parse(files.readText(name)));
         } catch (InvalidCourseException problem) {
-            String told = String.valueOf(problem.getMessage());
-            throw told.contains(name) ? problem : new InvalidCourseException("%s: %s".formatted(name, told));
+            String message = String.valueOf(problem.getMessage());
+            throw message.contains(name) ? problem : new InvalidCourseException("%s: %s".formatted(name, message));
         }
     }
 
@@ -127,9 +127,9 @@ final class CourseReader {
     private static Optional<LocalizedText> localizedField(JsonNode node, String key) throws InvalidCourseException {
         Map<String, String> texts = new TreeMap<>();
         Optional<String> common = stringField(node, key, INDEX);
-        common.ifPresent(text -> texts.put(LocalizedText.COMMON, text));
-        for (Map.Entry<String, JsonNode> each : node.path(key + "s").properties()) {
-            texts.put(each.getKey(), each.getValue().asString(""));
+        common.ifPresent(text -> texts.put(LocalizedText.DEFAULT_LANGUAGE, text));
+        for (Map.Entry<String, JsonNode> translation : node.path(key + "s").properties()) {
+            texts.put(translation.getKey(), translation.getValue().asString(""));
         }
         return texts.isEmpty() ? Optional.empty() : Optional.of(new LocalizedText(texts));
     }
@@ -149,7 +149,7 @@ final class CourseReader {
     private List<Asset> assets(JsonNode hosts) throws IOException {
         List<Asset> assets = new ArrayList<>();
         for (Map.Entry<String, JsonNode> host : hosts.properties()) {
-            Matcher number = HOST.matcher(host.getKey());
+            Matcher number = HOST_KEY.matcher(host.getKey());
             if (!number.matches()) {
                 throw new InvalidCourseException(
                         "details.assets: there is no \"%s\", hosts are host01, host02 ...".formatted(host.getKey()));
@@ -172,7 +172,7 @@ final class CourseReader {
         }
         String mode = stringField(asset, "chmod", where).orElse("");
         return found.entrySet().stream()
-                .map(each -> new Asset(host, each.getValue(), target + "/" + each.getKey(), mode))
+                .map(match -> new Asset(host, match.getValue(), target + "/" + match.getKey(), mode))
                 .toList();
     }
 }

@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
 
 /// Runs a course in a session's machines. It has no state; the `Progress` contains the current step.
 public final class CourseRunner {
-    private static final String FOLDER = "/var/lib/lesson";
+    private static final String SCRIPT_DIRECTORY = "/var/lib/lesson";
     /// An argument of a shell may have 128 KiB, and base64 needs four bytes for three.
-    private static final int PIECE_BYTES = 60_000;
-    private static final int LONGEST_MESSAGE = 2000;
-    private static final Pattern TRANSLATED = Pattern.compile("([a-z]{2}): (.*)");
+    private static final int UPLOAD_CHUNK_BYTES = 60_000;
+    private static final int MESSAGE_LENGTH_MAX = 2000;
+    private static final Pattern LANGUAGE_PREFIXED_LINE = Pattern.compile("([a-z]{2}): (.*)");
 
     private final LessonCourse course;
     private final MachineShell shell;
@@ -42,8 +42,8 @@ public final class CourseRunner {
             String target = shellQuote(asset.target());
             runOrThrow(machine, "mkdir -p \"$(dirname %1$s)\" && : >%1$s".formatted(target));
             byte[] content = Files.readAllBytes(asset.file());
-            for (int start = 0; start < content.length; start += PIECE_BYTES) {
-                byte[] piece = Arrays.copyOfRange(content, start, Math.min(content.length, start + PIECE_BYTES));
+            for (int start = 0; start < content.length; start += UPLOAD_CHUNK_BYTES) {
+                byte[] piece = Arrays.copyOfRange(content, start, Math.min(content.length, start + UPLOAD_CHUNK_BYTES));
                 runOrThrow(
                         machine,
                         "echo %s | base64 -d >>%s".formatted(Base64.getEncoder().encodeToString(piece), target));
@@ -62,7 +62,7 @@ public final class CourseRunner {
         if (step.scripts().background().isPresent()) {
             for (Part part : step.scripts().background().orElseThrow().parts()) {
                 if (part instanceof Part.Commands(String machine, String text)) {
-                    String file = "%s/background%d.sh".formatted(FOLDER, number);
+                    String file = "%s/background%d.sh".formatted(SCRIPT_DIRECTORY, number);
                     writeFile(scripts.resolveMachine(machine), file, text);
                     runOrThrow(
                             scripts.resolveMachine(machine),
@@ -70,13 +70,13 @@ public final class CourseRunner {
                 }
             }
         }
-        Optional<Script> shown = step.scripts().foreground();
-        if (shown.isEmpty()) {
+        Optional<Script> foreground = step.scripts().foreground();
+        if (foreground.isEmpty()) {
             return Optional.empty();
         }
-        String file = "%s/foreground%d.sh".formatted(FOLDER, number);
+        String file = "%s/foreground%d.sh".formatted(SCRIPT_DIRECTORY, number);
         StringBuilder text = new StringBuilder();
-        for (Part part : shown.orElseThrow().parts()) {
+        for (Part part : foreground.orElseThrow().parts()) {
             if (part instanceof Part.Commands commands) {
                 text.append(commands.text());
             }
@@ -94,16 +94,16 @@ public final class CourseRunner {
         if (script.isEmpty()) {
             return new Verdict(true, "");
         }
-        ScriptResult ran = scripts.run(script.orElseThrow());
-        String message = localizeOutput(ran.output(), language);
+        ScriptResult result = scripts.run(script.orElseThrow());
+        String message = localizeOutput(result.output(), language);
         // Some of Killercoda's courses print this word for Killercoda's own check.
-        return new Verdict(ran.status() == 0, message.equals("done") ? "" : message);
+        return new Verdict(result.status() == 0, message.equals("done") ? "" : message);
     }
 
     private static String localizeOutput(String output, String language) {
         StringBuilder message = new StringBuilder();
         for (String line : output.lines().toList()) {
-            Matcher translated = TRANSLATED.matcher(line);
+            Matcher translated = LANGUAGE_PREFIXED_LINE.matcher(line);
             if (!translated.matches()) {
                 message.append(line).append('\n');
             } else if (translated.group(1).equals(language)) {
@@ -111,14 +111,14 @@ public final class CourseRunner {
             }
         }
         String text = message.toString().strip();
-        return text.substring(Math.max(0, text.length() - LONGEST_MESSAGE));
+        return text.substring(Math.max(0, text.length() - MESSAGE_LENGTH_MAX));
     }
 
     /// Whether scripts can do all steps before this one.
     public boolean canSkipTo(int number) {
         return course.steps().subList(0, number).stream()
                 .map(Step::scripts)
-                .allMatch(each -> each.verify().isEmpty() || each.solution().isPresent());
+                .allMatch(stepScripts -> stepScripts.verify().isEmpty() || stepScripts.solution().isPresent());
     }
 
     /// Does a step by its scripts, including those that begin it.
@@ -128,10 +128,10 @@ public final class CourseRunner {
         var step = course.steps().get(number).scripts();
         for (Optional<Script> script : Arrays.asList(step.background(), step.solution())) {
             if (script.isPresent()) {
-                ScriptResult ran = scripts.run(script.orElseThrow());
-                if (ran.status() != 0) {
+                ScriptResult result = scripts.run(script.orElseThrow());
+                if (result.status() != 0) {
                     throw new InvalidCourseException("the solution of step %d of \"%s\" failed: %s"
-                            .formatted(number, course.name(), ran.output().strip()));
+                            .formatted(number, course.name(), result.output().strip()));
                 }
             }
         }
@@ -140,13 +140,13 @@ public final class CourseRunner {
     private void writeFile(String machine, String file, String text) throws IOException {
         runOrThrow(
                 machine,
-                "mkdir -p %s && cat >%s <<'END OF THE LESSON'\n%s\nEND OF THE LESSON".formatted(FOLDER, file, text));
+                "mkdir -p %s && cat >%s <<'END OF THE LESSON'\n%s\nEND OF THE LESSON".formatted(SCRIPT_DIRECTORY, file, text));
     }
 
     private void runOrThrow(String machine, String script) throws IOException {
-        ScriptResult ran = shell.run(machine, script);
-        if (ran.status() != 0) {
-            throw new InvalidCourseException("%s: %s".formatted(machine, ran.output().strip()));
+        ScriptResult result = shell.run(machine, script);
+        if (result.status() != 0) {
+            throw new InvalidCourseException("%s: %s".formatted(machine, result.output().strip()));
         }
     }
 

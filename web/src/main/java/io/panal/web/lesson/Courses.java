@@ -21,9 +21,9 @@ import tools.jackson.databind.json.JsonMapper;
 /// A directory with an `index.json` is a course; others are searched, so you can pass a whole repository. If two
 /// courses have the same name, the later directory's counts.
 public final class Courses {
-    private static final int DEEPEST = 4;
-    private static final String ORDER = "structure.json";
-    private static final Set<String> PICTURES = Set.of("png", "jpg", "jpeg", "gif", "webp", "svg");
+    private static final int SEARCH_DEPTH_MAX = 4;
+    private static final String ORDER_FILE = "structure.json";
+    private static final Set<String> IMAGE_EXTENSIONS = Set.of("png", "jpg", "jpeg", "gif", "webp", "svg");
 
     private final List<Path> roots;
 
@@ -47,8 +47,8 @@ public final class Courses {
     /// All courses, in the order of `structure.json`, otherwise by name.
     public List<CatalogEntry> all() throws IOException {
         List<CatalogEntry> all = new ArrayList<>();
-        for (Map.Entry<String, CourseFolder> each : folders().entrySet()) {
-            all.add(read(each.getKey(), each.getValue()));
+        for (Map.Entry<String, CourseFolder> entry : folders().entrySet()) {
+            all.add(read(entry.getKey(), entry.getValue()));
         }
         return all;
     }
@@ -70,16 +70,17 @@ public final class Courses {
 
     /// An image of a course.
     ///
-    /// @param place its path relative to the directory of all courses; begins with [LessonCourse.Step#folder]
+    /// @param relativePath its path relative to the directory of all courses; begins with
+    ///     [LessonCourse.Step#folder]
     /// @return empty if it does not exist or is not an image
-    public Optional<Path> picture(String course, String place) throws IOException {
+    public Optional<Path> picture(String course, String relativePath) throws IOException {
         CourseFolder folder = folders().get(course);
-        String end = place.substring(place.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
-        if (folder == null || !PICTURES.contains(end)) {
+        String extension = relativePath.substring(relativePath.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+        if (folder == null || !IMAGE_EXTENSIONS.contains(extension)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(new CourseFolder(folder.root(), folder.root()).file(place));
+            return Optional.of(new CourseFolder(folder.root(), folder.root()).file(relativePath));
         } catch (InvalidCourseException _) {
             return Optional.empty();
         }
@@ -93,34 +94,34 @@ public final class Courses {
         return folders;
     }
 
-    private static void findCourses(Path root, Path here, Map<String, CourseFolder> folders) throws IOException {
-        if (Files.isRegularFile(here.resolve(CourseReader.INDEX))) {
-            Path named = here.equals(root) ? root.getFileName() : root.relativize(here);
-            folders.put(String.valueOf(named).replace('/', '.'), new CourseFolder(root, here));
-        } else if (root.relativize(here).getNameCount() <= DEEPEST) {
-            for (Path below : orderedSubdirectories(here)) {
-                findCourses(root, below, folders);
+    private static void findCourses(Path root, Path directory, Map<String, CourseFolder> folders) throws IOException {
+        if (Files.isRegularFile(directory.resolve(CourseReader.INDEX))) {
+            Path named = directory.equals(root) ? root.getFileName() : root.relativize(directory);
+            folders.put(String.valueOf(named).replace('/', '.'), new CourseFolder(root, directory));
+        } else if (root.relativize(directory).getNameCount() <= SEARCH_DEPTH_MAX) {
+            for (Path subdirectory : orderedSubdirectories(directory)) {
+                findCourses(root, subdirectory, folders);
             }
         }
     }
 
     /// Subdirectories: first those in `structure.json`, then the others by name.
-    private static List<Path> orderedSubdirectories(Path here) throws IOException {
+    private static List<Path> orderedSubdirectories(Path directory) throws IOException {
         List<Path> ordered = new ArrayList<>();
-        Path structure = here.resolve(ORDER);
-        List<Path> below = Directories.list(here).stream()
+        Path structure = directory.resolve(ORDER_FILE);
+        List<Path> subdirectories = Directories.list(directory).stream()
                 .filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
                 .filter(entry -> !entry.getFileName().toString().startsWith("."))
                 .sorted()
                 .toList();
         if (Files.isRegularFile(structure)) {
             for (String item : readOrderFile(structure)) {
-                below.stream()
+                subdirectories.stream()
                         .filter(entry -> entry.getFileName().toString().equals(item))
                         .forEach(ordered::add);
             }
         }
-        below.stream().filter(entry -> !ordered.contains(entry)).forEach(ordered::add);
+        subdirectories.stream().filter(entry -> !ordered.contains(entry)).forEach(ordered::add);
         return ordered;
     }
 

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 /// A text in one or several languages, by codes such as `en`; never empty.
 public record LocalizedText(Map<String, String> byLanguage) {
     /// The language of courses that name none, and the default if a language is missing.
-    static final String COMMON = "en";
+    static final String DEFAULT_LANGUAGE = "en";
 
     public LocalizedText {
         byLanguage = Map.copyOf(byLanguage);
@@ -16,12 +16,12 @@ public record LocalizedText(Map<String, String> byLanguage) {
     }
 
     static LocalizedText ofDefaultLanguage(String text) {
-        return new LocalizedText(Map.of(COMMON, text));
+        return new LocalizedText(Map.of(DEFAULT_LANGUAGE, text));
     }
 
     /// The text in this language or, if missing, in another.
     public String inLanguage(String language) {
         String first = new TreeMap<>(byLanguage).firstEntry().getValue();
-        return byLanguage.getOrDefault(language, byLanguage.getOrDefault(COMMON, first));
+        return byLanguage.getOrDefault(language, byLanguage.getOrDefault(DEFAULT_LANGUAGE, first));
     }
 }

@@ -16,7 +16,7 @@ public interface MachineShell {
     /// Causes or undoes a fault, and waits until this is done.
     ///
     /// @param kind the API's name for it
-    void injectOrRepairFault(String machine, String kind, boolean isMended) throws IOException;
+    void injectOrRepairFault(String machine, String kind, boolean isRepair) throws IOException;
 
     /// A script's result.
     ///

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /// #panal: mend kill worker1     undoes the fault
 /// ```
 public record Script(List<Part> parts) {
-    private static final Pattern ORDER = Pattern.compile("#panal: +(?:on +(\\S+)|(fault|mend) +(\\S+) +(\\S+))\\s*");
+    private static final Pattern DIRECTIVE = Pattern.compile("#panal: +(?:on +(\\S+)|(fault|mend) +(\\S+) +(\\S+))\\s*");
 
     public Script {
         parts = List.copyOf(parts);
@@ -35,14 +35,14 @@ public record Script(List<Part> parts) {
         StringBuilder commands = new StringBuilder();
         String machine = "";
         for (String line : text.lines().toList()) {
-            Matcher order = ORDER.matcher(line);
-            if (order.matches()) {
+            Matcher directive = DIRECTIVE.matcher(line);
+            if (directive.matches()) {
                 flushCommands(parts, machine, commands);
-                if (order.group(1) == null) {
+                if (directive.group(1) == null) {
                     parts.add(new Part.Fault(
-                            order.group(4), order.group(3), order.group(2).equals("mend")));
+                            directive.group(4), directive.group(3), directive.group(2).equals("mend")));
                 } else {
-                    machine = order.group(1);
+                    machine = directive.group(1);
                 }
             } else if (line.startsWith("#panal:")) {
                 throw new InvalidCourseException(

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 final class ScriptRunner {
     /// `{{TOKEN = manager1: docker swarm join-token -q worker}}` is replaced by the command's output in that
     /// machine. The page uses the same syntax in texts.
-    private static final Pattern ANSWER = Pattern.compile("\\{\\{\\s*\\w+\\s*=\\s*([A-Za-z0-9-]+)\\s*:\\s*(.+?)\\s*}}");
+    private static final Pattern COMMAND_PLACEHOLDER = Pattern.compile("\\{\\{\\s*\\w+\\s*=\\s*([A-Za-z0-9-]+)\\s*:\\s*(.+?)\\s*}}");
 
     private final MachineShell shell;
 
@@ -26,10 +26,10 @@ final class ScriptRunner {
             switch (part) {
                 case Part.Fault fault -> shell.injectOrRepairFault(fault.machine(), fault.kind(), fault.isRepair());
                 case Part.Commands commands -> {
-                    ScriptResult ran = shell.run(resolveMachine(commands.machine()), expandPlaceholders(commands.text()));
-                    output.append(ran.output());
-                    if (ran.status() != 0) {
-                        return new ScriptResult(ran.status(), output.toString());
+                    ScriptResult result = shell.run(resolveMachine(commands.machine()), expandPlaceholders(commands.text()));
+                    output.append(result.output());
+                    if (result.status() != 0) {
+                        return new ScriptResult(result.status(), output.toString());
                     }
                 }
             }
@@ -37,34 +37,34 @@ final class ScriptRunner {
         return new ScriptResult(0, output.toString());
     }
 
-    String resolveMachine(String named) throws IOException {
-        return resolveMachine(named, 0);
+    String resolveMachine(String name) throws IOException {
+        return resolveMachine(name, 0);
     }
 
-    /// @param named empty to use the number
-    String resolveMachine(String named, int number) throws IOException {
-        if (!named.isEmpty()) {
-            return named;
+    /// @param name empty to use the number
+    String resolveMachine(String name, int index) throws IOException {
+        if (!name.isEmpty()) {
+            return name;
         }
         List<String> machines = shell.machines();
-        if (machines.size() <= number) {
-            throw new InvalidCourseException("the session has no machine %d".formatted(number + 1));
+        if (machines.size() <= index) {
+            throw new InvalidCourseException("the session has no machine %d".formatted(index + 1));
         }
-        return machines.get(number);
+        return machines.get(index);
     }
 
     private String expandPlaceholders(String text) throws IOException {
-        Matcher placeholder = ANSWER.matcher(text);
-        StringBuilder answered = new StringBuilder();
+        Matcher placeholder = COMMAND_PLACEHOLDER.matcher(text);
+        StringBuilder expanded = new StringBuilder();
         while (placeholder.find()) {
-            ScriptResult ran = shell.run(placeholder.group(1), placeholder.group(2));
-            if (ran.status() != 0) {
+            ScriptResult result = shell.run(placeholder.group(1), placeholder.group(2));
+            if (result.status() != 0) {
                 throw new InvalidCourseException(
-                        "%s: %s".formatted(placeholder.group(2), ran.output().strip()));
+                        "%s: %s".formatted(placeholder.group(2), result.output().strip()));
             }
             placeholder.appendReplacement(
-                    answered, Matcher.quoteReplacement(ran.output().strip()));
+                    expanded, Matcher.quoteReplacement(result.output().strip()));
         }
-        return placeholder.appendTail(answered).toString();
+        return placeholder.appendTail(expanded).toString();
     }
 }

@@ -14,19 +14,19 @@ import java.util.regex.Pattern;
 
 /// Reads the Engine API's log of a service or task, with time stamps and details.
 final class LogStreamParser {
-    private static final int LAST_STREAM = 3;
+    private static final int SYSTEM_ERROR_STREAM = 3;
     private static final int STDERR = 2;
 
     /// Engines cut lines into parts of 16 KiB.
-    private static final int LONGEST = 64 << 10;
+    private static final int BUFFERED_LINE_MAX = 64 << 10;
 
     /// The details are ordered by name, and the log driver's options may add more.
-    private static final Pattern HEAD = Pattern.compile("(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{9}Z) "
+    private static final Pattern LINE_HEADER = Pattern.compile("(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{9}Z) "
             + "\\S{0,2000}?com\\.docker\\.swarm\\.node\\.id=(\\w{1,64}),com\\.docker\\.swarm\\.service\\.id=(\\w{1,64}),"
             + "com\\.docker\\.swarm\\.task\\.id=(\\w{1,64})(?:,\\S{0,2000})? ");
 
     private final Receiver receiver;
-    private Optional<LogMessage.Piece> unended = Optional.empty();
+    private Optional<LogMessage.Piece> currentHeader = Optional.empty();
 
     interface Receiver {
         void accept(LogMessage message) throws InterruptedException;
@@ -42,7 +42,7 @@ final class LogStreamParser {
         int first = in.read();
         in.reset();
         // A frame begins with its stream's number, a terminal's line with its time.
-        if (first > LAST_STREAM) {
+        if (first > SYSTEM_ERROR_STREAM) {
             new LogStreamParser(receiver).readTerminal(new InputStreamReader(in, UTF_8));
         } else {
             new LogStreamParser(receiver).readFrames(new DataInputStream(in));
@@ -53,12 +53,12 @@ final class LogStreamParser {
         for (int stream = in.read(); stream >= 0; stream = in.read()) {
             in.skipNBytes(3);
             long length = Integer.toUnsignedLong(in.readInt());
-            byte[] bytes = new byte[(int) Math.min(length, 2 * LONGEST)];
+            byte[] bytes = new byte[(int) Math.min(length, 2 * BUFFERED_LINE_MAX)];
             in.readFully(bytes);
             in.skipNBytes(length - bytes.length);
             String text = new String(bytes, UTF_8);
-            Matcher head = HEAD.matcher(text);
-            if (stream == LAST_STREAM || !head.lookingAt()) {
+            Matcher head = LINE_HEADER.matcher(text);
+            if (stream == SYSTEM_ERROR_STREAM || !head.lookingAt()) {
                 receiver.accept(new LogMessage.Missing(text.strip()));
             } else if (length > bytes.length) {
                 emit(piece(head, stream == STDERR, text.substring(head.end()) + "\n"));
@@ -75,7 +75,7 @@ final class LogStreamParser {
         for (int count = in.read(part); count >= 0; count = in.read(part)) {
             for (int at = 0; at < count; at++) {
                 line.append(part[at]);
-                if (part[at] == '\n' || line.length() >= LONGEST) {
+                if (part[at] == '\n' || line.length() >= BUFFERED_LINE_MAX) {
                     emitFragments(line, part[at] == '\n');
                 }
             }
@@ -88,12 +88,12 @@ final class LogStreamParser {
     /// @param line loses what is passed on
     /// @param isWhole otherwise its last part may go on, and stays unless it is the only one
     private void emitFragments(StringBuilder line, boolean isWhole) throws InterruptedException {
-        Matcher head = HEAD.matcher(line);
+        Matcher head = LINE_HEADER.matcher(line);
         int start = 0;
         int lastHead = 0;
         while (head.find()) {
             emitText(line.substring(start, head.start()));
-            unended = Optional.of(piece(head, false, ""));
+            currentHeader = Optional.of(piece(head, false, ""));
             lastHead = head.start();
             start = head.end();
         }
@@ -109,13 +109,13 @@ final class LogStreamParser {
         if (text.isEmpty()) {
             return;
         }
-        if (unended.isEmpty()) {
+        if (currentHeader.isEmpty()) {
             receiver.accept(new LogMessage.Missing(text.strip()));
             return;
         }
-        emit(new LogMessage.Piece(unended.get().from(), unended.get().time(), false, text));
+        emit(new LogMessage.Piece(currentHeader.get().from(), currentHeader.get().time(), false, text));
         if (text.endsWith("\n")) {
-            unended = Optional.empty();
+            currentHeader = Optional.empty();
         }
     }
 

@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 
 /// The logs of several services and tasks in one answer, because a browser opens only six connections to a host.
 public final class MergedLogs {
-    private static final int MOST_SOURCES = 250;
-    private static final Duration HEARTBEAT = Duration.ofSeconds(5);
+    private static final int SOURCES_MAX = 250;
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
     /// A slow client slows the readers down.
     private final BlockingQueue<LogMessage> messages = new ArrayBlockingQueue<>(256);
@@ -84,8 +84,8 @@ public final class MergedLogs {
                         .with("tail", exchange.query().first("tail").orElse("all")));
             }
         }
-        if (paths.size() > MOST_SOURCES) {
-            throw new HttpRefusal(400, "ask for the logs of at most %d services at once".formatted(MOST_SOURCES));
+        if (paths.size() > SOURCES_MAX) {
+            throw new HttpRefusal(400, "ask for the logs of at most %d services at once".formatted(SOURCES_MAX));
         }
         return paths;
     }
@@ -117,7 +117,7 @@ public final class MergedLogs {
         while (open > 0) {
             if (System.nanoTime() - beatAt >= 0) {
                 write(out, new LogMessage.Alive(Instant.now().toEpochMilli()));
-                beatAt = System.nanoTime() + HEARTBEAT.toNanos();
+                beatAt = System.nanoTime() + HEARTBEAT_INTERVAL.toNanos();
             }
             if (messages.isEmpty()) {
                 out.flush();

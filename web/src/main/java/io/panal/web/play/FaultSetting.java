@@ -9,15 +9,15 @@ import java.util.Optional;
 /// @param kind  `kill`, `stop`, `pause`, `unplug`, `slow`, `lossy` or `full`
 /// @param value kilobits per second for `slow`, percent for `lossy`; 0 for the default
 public record FaultSetting(String kind, int value) {
-    private static final int USUAL_KILOBITS = 500;
-    private static final int USUAL_PERCENT = 20;
+    private static final int DEFAULT_KILOBITS_PER_SECOND = 500;
+    private static final int DEFAULT_LOSS_PERCENT = 20;
 
     /// @throws HttpRefusal 400 if this fault does not exist
     public FaultSetting validate() throws HttpRefusal {
         return switch (kind) {
             case "kill", "stop", "pause", "unplug", "full" -> new FaultSetting(kind, 0);
-            case "slow" -> validateRange(8, 10_000_000, USUAL_KILOBITS, "kilobits per second");
-            case "lossy" -> validateRange(1, 100, USUAL_PERCENT, "percent");
+            case "slow" -> validateRange(8, 10_000_000, DEFAULT_KILOBITS_PER_SECOND, "kilobits per second");
+            case "lossy" -> validateRange(1, 100, DEFAULT_LOSS_PERCENT, "percent");
             default ->
                 throw new HttpRefusal(
                         400,
@@ -25,10 +25,10 @@ public record FaultSetting(String kind, int value) {
         };
     }
 
-    private FaultSetting validateRange(int least, int most, int usual, String unit) throws HttpRefusal {
-        int requested = value == 0 ? usual : value;
-        if (requested < least || requested > most) {
-            throw new HttpRefusal(400, "\"%s\" takes %d to %d %s".formatted(kind, least, most, unit));
+    private FaultSetting validateRange(int min, int max, int defaultValue, String unit) throws HttpRefusal {
+        int requested = value == 0 ? defaultValue : value;
+        if (requested < min || requested > max) {
+            throw new HttpRefusal(400, "\"%s\" takes %d to %d %s".formatted(kind, min, max, unit));
         }
         return new FaultSetting(kind, requested);
     }

@@ -14,13 +14,13 @@ final class HostMemory {
     private static final long RESERVE_BYTES = 512L << 20;
 
     /// Machines that are being created. They do not use their memory yet.
-    private static int coming;
+    private static int pendingMachines;
 
     private HostMemory() {}
 
     static synchronized boolean hasRoomFor(int machines) throws IOException {
         return parseAvailableBytes(Files.readAllLines(Path.of("/proc/meminfo")))
-                >= RESERVE_BYTES + (coming + machines) * MACHINE_BYTES;
+                >= RESERVE_BYTES + (pendingMachines + machines) * MACHINE_BYTES;
     }
 
     /// Reserves memory for machines until they are created.
@@ -30,12 +30,12 @@ final class HostMemory {
         if (!hasRoomFor(machines)) {
             throw new HttpRefusal(507, "this host is full: it has no memory for %d more machines".formatted(machines));
         }
-        coming += machines;
+        pendingMachines += machines;
     }
 
     /// The machines exist now, or were not created.
     static synchronized void release(int machines) {
-        coming -= machines;
+        pendingMachines -= machines;
     }
 
     private static long parseAvailableBytes(List<String> lines) {

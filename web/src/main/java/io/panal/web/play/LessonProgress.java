@@ -30,8 +30,8 @@ public record LessonProgress(String name, int step, List<Integer> passed, List<I
         return new LessonProgress(name, step, before, before, Optional.empty());
     }
 
-    LessonProgress withCurrentStep(int shown, boolean isBegun) {
-        return new LessonProgress(name, shown, passed, isBegun ? addSorted(begun, shown) : begun, check);
+    LessonProgress withCurrentStep(int newStep, boolean isBegun) {
+        return new LessonProgress(name, newStep, passed, isBegun ? addSorted(begun, newStep) : begun, check);
     }
 
     public LessonProgress withCheck(Check last) {
@@ -39,8 +39,8 @@ public record LessonProgress(String name, int step, List<Integer> passed, List<I
                 name, step, last.passed() ? addSorted(passed, last.step()) : passed, begun, Optional.of(last));
     }
 
-    private static List<Integer> addSorted(List<Integer> some, int another) {
-        return Stream.concat(some.stream(), Stream.of(another))
+    private static List<Integer> addSorted(List<Integer> steps, int newStep) {
+        return Stream.concat(steps.stream(), Stream.of(newStep))
                 .distinct()
                 .sorted()
                 .toList();

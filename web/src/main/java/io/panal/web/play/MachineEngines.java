@@ -54,17 +54,17 @@ public record MachineEngines(Machines machines) {
         }
     }
 
-    <T> T call(MachineName name, Duration timeout, EngineCall<T> question) throws IOException {
+    <T> T call(MachineName name, Duration timeout, EngineCall<T> request) throws IOException {
         DaemonAddress endpoint = endpoint(name);
         try (var engine = new EngineClient(() -> new HttpConnection(endpoint), ApiVersion.NEWEST.toString());
                 var scope = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<T> response = scope.submit(() -> question.call(engine));
+            Future<T> response = scope.submit(() -> request.call(engine));
             try {
                 return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (TimeoutException silent) {
+            } catch (TimeoutException timedOut) {
                 // The interrupt closes the request's socket.
                 response.cancel(true);
-                throw new IOException("the engine of %s does not respond".formatted(name), silent);
+                throw new IOException("the engine of %s does not respond".formatted(name), timedOut);
             } catch (ExecutionException failed) {
                 if (failed.getCause() instanceof IOException failure) {
                     throw failure;

@@ -16,10 +16,10 @@ import java.util.UUID;
 /// A machine's files as its root sees them. Paths are arguments of programs inside the machine.
 public record MachineFiles(MachineShell shell, MachineName machine) {
     /// The maximum size of a file.
-    public static final long MOST_BYTES = 1L << 30;
+    public static final long FILE_BYTES_MAX = 1L << 30;
 
-    private static final int MOST_ENTRIES = 5000;
-    private static final String BEGIN = """
+    private static final int LISTED_ENTRIES_MAX = 5000;
+    private static final String UPLOAD_SCRIPT = """
             if [ -e "$1" ] && [ ! -f "$1" ]; then echo "this is not a file" >&2; exit 1; fi
             mkdir -p "$(dirname "$1")" && cat >"$2"
             """;
@@ -42,20 +42,20 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
 
     /// @throws HttpRefusal 404 if there is neither a directory nor a file; reading a device or pipe might never end
     public boolean isDirectory(String path) throws IOException {
-        CommandResult ran = run("[ -d \"$1\" ] && exit 0; [ -f \"$1\" ] && exit 1; exit 2", emptyInput(), path);
-        if (ran.status() > 1) {
+        CommandResult result = run("[ -d \"$1\" ] && exit 0; [ -f \"$1\" ] && exit 1; exit 2", emptyInput(), path);
+        if (result.status() > 1) {
             throw new HttpRefusal(404, "there is no %s on %s".formatted(path, machine));
         }
-        return ran.status() == 0;
+        return result.status() == 0;
     }
 
     public Directory list(String path) throws IOException {
-        CommandResult ran = run(
-                "find \"$1\" -mindepth 1 -maxdepth 1 -printf '%Y/%s/%T@/%f\\0' | head -z -n " + MOST_ENTRIES,
+        CommandResult result = run(
+                "find \"$1\" -mindepth 1 -maxdepth 1 -printf '%Y/%s/%T@/%f\\0' | head -z -n " + LISTED_ENTRIES_MAX,
                 emptyInput(),
                 path.endsWith("/") ? path : path + "/");
         var entries = new ArrayList<Entry>();
-        for (String line : ran.output().split("\0", -1)) {
+        for (String line : result.output().split("\0", -1)) {
             String[] parts = line.split("/", 4);
             if (parts.length == 4) {
                 var modified = Instant.ofEpochSecond((long) Double.parseDouble(parts[2]));
@@ -83,7 +83,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         String draft = "%s.%s.part".formatted(path, UUID.randomUUID());
         boolean isWritten = false;
         try {
-            requireWriteSuccess(path, run(BEGIN, new SizeLimitedInput(content), path, draft));
+            requireWriteSuccess(path, run(UPLOAD_SCRIPT, new SizeLimitedInput(content), path, draft));
             // Only now, because the machine cannot distinguish an interrupted upload from a complete one.
             requireWriteSuccess(path, run("mv -T -- \"$2\" \"$1\"", emptyInput(), path, draft));
             isWritten = true;
@@ -106,19 +106,19 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         }
     }
 
-    private static void requireWriteSuccess(String path, CommandResult ran) throws HttpRefusal {
-        if (ran.status() != 0) {
-            int status = ran.errors().contains("No space left") ? 507 : 409;
+    private static void requireWriteSuccess(String path, CommandResult result) throws HttpRefusal {
+        if (result.status() != 0) {
+            int status = result.errors().contains("No space left") ? 507 : 409;
             throw new HttpRefusal(
                     status,
-                    "%s was not written: %s".formatted(path, ran.errors().strip()));
+                    "%s was not written: %s".formatted(path, result.errors().strip()));
         }
     }
 
     public void delete(String path) throws IOException {
-        CommandResult ran = run("rm -r -- \"$1\"", emptyInput(), path);
-        if (ran.status() != 0) {
-            throw new HttpRefusal(409, ran.errors().strip());
+        CommandResult result = run("rm -r -- \"$1\"", emptyInput(), path);
+        if (result.status() != 0) {
+            throw new HttpRefusal(409, result.errors().strip());
         }
     }
 
@@ -128,7 +128,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
 
     /// Throws an exception if a file without a known length becomes too large.
     private static final class SizeLimitedInput extends FilterInputStream {
-        private long left = MOST_BYTES;
+        private long remainingBytes = FILE_BYTES_MAX;
 
         SizeLimitedInput(InputStream in) {
             super(in);
@@ -137,9 +137,9 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         @Override
         public int read(byte[] target, int offset, int length) throws IOException {
             int count = super.read(target, offset, length);
-            left -= Math.max(0, count);
-            if (left < 0) {
-                throw new HttpRefusal(413, "a file may have at most %d MB".formatted(MOST_BYTES >> 20));
+            remainingBytes -= Math.max(0, count);
+            if (remainingBytes < 0) {
+                throw new HttpRefusal(413, "a file may have at most %d MB".formatted(FILE_BYTES_MAX >> 20));
             }
             return count;
         }

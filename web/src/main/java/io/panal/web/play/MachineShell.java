@@ -16,8 +16,8 @@ import java.util.concurrent.Executors;
 
 /// Runs programs in a session's machines, as root.
 public record MachineShell(EntryCommands commands) {
-    private static final int PIECE_BYTES = 64 << 10;
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int COPY_BUFFER_BYTES = 64 << 10;
+    private static final int CAPTURED_OUTPUT_BYTES_MAX = 1 << 20;
     private static final List<String> ENVIRONMENT = List.of("HOME=/root", "TERM=dumb");
 
     /// How to enter a machine, see `Machines.execPrefix`.
@@ -71,7 +71,7 @@ public record MachineShell(EntryCommands commands) {
     }
 
     private static void copyToStdin(Process process, InputStream input) throws IOException {
-        byte[] piece = new byte[PIECE_BYTES];
+        byte[] piece = new byte[COPY_BUFFER_BYTES];
         boolean isReading = false;
         try (OutputStream target = process.getOutputStream()) {
             for (int count = 0; count >= 0; isReading = false) {
@@ -88,7 +88,7 @@ public record MachineShell(EntryCommands commands) {
     }
 
     private static String readTruncated(InputStream stream) throws IOException {
-        String kept = new String(stream.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
+        String kept = new String(stream.readNBytes(CAPTURED_OUTPUT_BYTES_MAX), StandardCharsets.UTF_8);
         stream.transferTo(OutputStream.nullOutputStream());
         return kept;
     }

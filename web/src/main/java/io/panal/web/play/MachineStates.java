@@ -65,11 +65,11 @@ final class MachineStates {
                 .anyMatch(fault -> fault.kind().equals(kind));
     }
 
-    /// @param seen the engines' last answers
-    List<MachineView> views(Observation seen) throws IOException {
+    /// @param observation the engines' last answers
+    List<MachineView> views(Observation observation) throws IOException {
         var views = new ArrayList<MachineView>();
         for (MachineName name : machines.names()) {
-            NodeRole observed = seen.roles().getOrDefault(name.text(), NodeRole.NONE);
+            NodeRole observed = observation.roles().getOrDefault(name.text(), NodeRole.NONE);
             String state = state(name);
             boolean isRunning = state.equals("running");
             views.add(new MachineView(
@@ -78,7 +78,7 @@ final class MachineStates {
                     state,
                     observed.role(),
                     observed.leader() && isRunning,
-                    isRunning ? seen.ports().getOrDefault(name.text(), List.of()) : List.of(),
+                    isRunning ? observation.ports().getOrDefault(name.text(), List.of()) : List.of(),
                     record.get().faultsOf(name.text()),
                     state.equals("failed") ? "its creation was not finished: delete it and create it again" : ""));
         }

@@ -36,28 +36,28 @@ public final class PlaySession {
 
     private final SessionStore sessions;
     private final Machines machines;
-    private final SessionLimits allowance;
-    private final Consumer<MachineSubnet> networks;
+    private final SessionLimits limits;
+    private final Consumer<MachineSubnet> onNetworkReady;
     private final SwarmObserver observer;
     private final MachineEngines engines;
     private final SessionTerminals terminals = new SessionTerminals();
     private final MachineStates states;
-    private final SessionOperationRunner work = new SessionOperationRunner();
-    private final ReentrantLock closing = new ReentrantLock();
+    private final SessionOperationRunner operations = new SessionOperationRunner();
+    private final ReentrantLock closeLock = new ReentrantLock();
     private volatile SessionRecord record;
 
-    /// @param networks runs when the session's network exists
+    /// @param onNetworkReady runs when the session's network exists
     PlaySession(
             SessionStore sessions,
             SessionRecord record,
             Machines machines,
-            SessionLimits allowance,
-            Consumer<MachineSubnet> networks) {
-        this.networks = networks;
+            SessionLimits limits,
+            Consumer<MachineSubnet> onNetworkReady) {
+        this.onNetworkReady = onNetworkReady;
         this.sessions = sessions;
         this.record = record;
         this.machines = machines;
-        this.allowance = allowance;
+        this.limits = limits;
         this.engines = new MachineEngines(machines);
         this.observer = new SwarmObserver(engines);
         this.states = new MachineStates(machines, this::record);
@@ -86,7 +86,7 @@ public final class PlaySession {
     /// @throws HttpRefusal 404 if there is no such machine
     public MachineName machine(String name) throws IOException {
         return machines.names().stream()
-                .filter(each -> each.text().equals(name))
+                .filter(candidate -> candidate.text().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new HttpRefusal(404, "there is no machine \"%s\" in this session".formatted(name)));
     }
@@ -139,13 +139,13 @@ public final class PlaySession {
     /// Engines that may know the session's swarm: those of running machines, except unplugged ones, whose
     /// information may be old.
     public List<DaemonAddress> managerCandidates() throws IOException {
-        var there = new ArrayList<DaemonAddress>();
+        var addresses = new ArrayList<DaemonAddress>();
         for (MachineName name : states.running()) {
             if (!states.hasFault(name, "unplug")) {
-                there.add(engines.endpoint(name));
+                addresses.add(engines.endpoint(name));
             }
         }
-        return there;
+        return addresses;
     }
 
     private Optional<MachineName> findManager(List<MachineName> running) {
@@ -173,13 +173,13 @@ public final class PlaySession {
         return new SessionView(
                 now.key(),
                 now.name(),
-                work.state().isEmpty() ? "ready" : work.state(),
+                operations.state().isEmpty() ? "ready" : operations.state(),
                 now.createdAt(),
                 now.endsAt(),
-                allowance.machines(),
-                work.statusMessage(),
-                work.canRetry(),
-                work.step(),
+                limits.machines(),
+                operations.statusMessage(),
+                operations.canRetry(),
+                operations.step(),
                 states.views(observer.last()),
                 now.lesson(),
                 now.invited(),
@@ -195,21 +195,21 @@ public final class PlaySession {
     ///
     /// @throws HttpRefusal 409 if the session has machines, or is being changed
     public void setUp(SessionTemplate template) throws IOException {
-        SessionTemplate requested = template.validate(allowance.machines());
+        SessionTemplate validated = template.validate(limits.machines());
         if (!machines.names().isEmpty()) {
             throw new HttpRefusal(409, "this session already has machines: delete them, or create a new session");
         }
-        startCreatingMachines(requested.machines().size(), () -> provision(requested), () -> startOver(requested));
+        startCreatingMachines(validated.machines().size(), () -> provision(validated), () -> startOver(validated));
     }
 
-    private void provision(SessionTemplate requested) throws IOException {
-        sessions.markSetupStarted(record, requested);
-        newProvisioner().provision(requested);
+    private void provision(SessionTemplate template) throws IOException {
+        sessions.markSetupStarted(record, template);
+        newProvisioner().provision(template);
         sessions.markSetupFinished(record);
     }
 
-    private void startOver(SessionTemplate requested) throws IOException {
-        replaceMachines(requested);
+    private void startOver(SessionTemplate template) throws IOException {
+        replaceMachines(template);
         updateLessonProgress(now -> now.map(lesson -> LessonProgress.startingAt(lesson.name(), 0)));
     }
 
@@ -217,7 +217,7 @@ public final class PlaySession {
     public void restoreFailedSetup() throws IOException {
         sessions.loadUnfinishedTemplate(record)
                 .ifPresent(requested ->
-                        work.restoreFailure("the server stopped before this session was ready", () -> startOver(requested)));
+                        operations.restoreFailure("the server stopped before this session was ready", () -> startOver(requested)));
     }
 
     /// Creates one machine in a separate thread.
@@ -226,15 +226,15 @@ public final class PlaySession {
     /// @param role empty for a machine outside of the swarm
     /// @return its name
     public String addMachine(String name, String role) throws IOException {
-        List<MachineName> there = machines.names();
-        if (there.size() >= allowance.machines()) {
-            throw new HttpRefusal(409, "a session has at most %d machines".formatted(allowance.machines()));
+        List<MachineName> existing = machines.names();
+        if (existing.size() >= limits.machines()) {
+            throw new HttpRefusal(409, "a session has at most %d machines".formatted(limits.machines()));
         }
-        String requested = name.isEmpty() ? nextFreeName(there) : name;
-        if (there.stream().anyMatch(each -> each.text().equalsIgnoreCase(requested))) {
-            throw new HttpRefusal(409, "there already is a machine \"%s\"".formatted(requested));
+        String machineName = name.isEmpty() ? nextFreeName(existing) : name;
+        if (existing.stream().anyMatch(machine -> machine.text().equalsIgnoreCase(machineName))) {
+            throw new HttpRefusal(409, "there already is a machine \"%s\"".formatted(machineName));
         }
-        var member = SessionTemplate.Member.plain(requested, role);
+        var member = SessionTemplate.Member.plain(machineName, role);
         var _ = new SessionTemplate(
                         "one",
                         Map.of(),
@@ -249,8 +249,8 @@ public final class PlaySession {
             throw new HttpRefusal(409, "there is no swarm to join yet: create a manager first");
         }
         startCreatingMachines(1, () -> newProvisioner().addMachines(List.of(member), manager), () -> {
-            if (machines.names().contains(MachineName.of(requested))) {
-                removeMachine(requested);
+            if (machines.names().contains(MachineName.of(machineName))) {
+                removeMachine(machineName);
             }
             runWithMemoryReserved(
                     1,
@@ -258,31 +258,31 @@ public final class PlaySession {
                             .addMachines(List.of(member), role.isEmpty() ? Optional.empty() : findManager(states.running())));
         });
         sessions.markSetupFinished(record);
-        return requested;
+        return machineName;
     }
 
     /// Replaces all machines by those of a template, in a separate thread.
     ///
-    /// @param then work to do in the new machines
-    public void recreateFrom(SessionTemplate template, BackgroundOperation then) throws IOException {
-        SessionTemplate requested = template.validate(allowance.machines());
+    /// @param afterwards work to do in the new machines
+    public void recreateFrom(SessionTemplate template, BackgroundOperation afterwards) throws IOException {
+        SessionTemplate validated = template.validate(limits.machines());
         BackgroundOperation renewal = () -> {
-            replaceMachines(requested);
-            then.run();
+            replaceMachines(validated);
+            afterwards.run();
         };
-        work.start(renewal, renewal);
+        operations.start(renewal, renewal);
     }
 
-    private void replaceMachines(SessionTemplate requested) throws IOException {
-        work.reportStep(SessionStep.Kind.REMOVE.of("", ""));
+    private void replaceMachines(SessionTemplate template) throws IOException {
+        operations.reportStep(SessionStep.Kind.REMOVE.of("", ""));
         removeAllMachines();
-        runWithMemoryReserved(requested.machines().size(), () -> provision(requested));
+        runWithMemoryReserved(template.machines().size(), () -> provision(template));
     }
 
-    private static void runWithMemoryReserved(int machines, BackgroundOperation errand) throws IOException {
+    private static void runWithMemoryReserved(int machines, BackgroundOperation operation) throws IOException {
         HostMemory.reserve(machines);
         try {
-            errand.run();
+            operation.run();
         } finally {
             HostMemory.release(machines);
         }
@@ -292,34 +292,34 @@ public final class PlaySession {
     ///
     /// @throws HttpRefusal 409 unless the last work failed
     public void retry() throws HttpRefusal {
-        work.retry();
+        operations.retry();
     }
 
     /// Shows the current step to browsers.
     public void reportStep(SessionStep step) {
-        work.reportStep(step);
+        operations.reportStep(step);
     }
 
-    private static String nextFreeName(List<MachineName> there) {
-        return IntStream.rangeClosed(1, there.size() + 1)
+    private static String nextFreeName(List<MachineName> existing) {
+        return IntStream.rangeClosed(1, existing.size() + 1)
                 .mapToObj(number -> "node" + number)
-                .filter(name -> there.stream().noneMatch(each -> each.text().equals(name)))
+                .filter(name -> existing.stream().noneMatch(machine -> machine.text().equals(name)))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private void startCreatingMachines(int count, BackgroundOperation errand, BackgroundOperation again) throws IOException {
+    private void startCreatingMachines(int count, BackgroundOperation operation, BackgroundOperation retryOperation) throws IOException {
         HostMemory.reserve(count);
         try {
-            work.start(
+            operations.start(
                     () -> {
                         try {
-                            errand.run();
+                            operation.run();
                         } finally {
                             HostMemory.release(count);
                         }
                     },
-                    again);
+                    retryOperation);
         } catch (HttpRefusal busy) {
             HostMemory.release(count);
             throw busy;
@@ -333,20 +333,20 @@ public final class PlaySession {
 
     private SessionProvisioner newProvisioner() throws MachineFailure {
         MachineSubnet subnet = subnet();
-        return new SessionProvisioner(machines, subnet, allowance, new SessionProvisioner.ProgressListener() {
+        return new SessionProvisioner(machines, subnet, limits, new SessionProvisioner.ProgressListener() {
             @Override
             public void onStep(SessionStep step) {
-                work.reportStep(step);
+                operations.reportStep(step);
             }
 
             @Override
             public void onNetworkReady() {
-                networks.accept(subnet);
+                onNetworkReady.accept(subnet);
             }
 
             @Override
             public boolean shouldContinue() {
-                return !work.isClosing();
+                return !operations.isClosing();
             }
         });
     }
@@ -356,7 +356,7 @@ public final class PlaySession {
     /// @param notes gets the progress
     /// @throws IOException if the work failed
     public void await(Consumer<String> notes) throws IOException, InterruptedException {
-        work.await(notes);
+        operations.await(notes);
     }
 
     /// Removes a machine. Its node leaves the swarm first, if a manager answers.
@@ -364,17 +364,17 @@ public final class PlaySession {
         MachineName machine = machine(name);
         terminals.closeByPrefix(name + "/");
         List<MachineName> others =
-                states.running().stream().filter(each -> !each.equals(machine)).toList();
+                states.running().stream().filter(other -> !other.equals(machine)).toList();
         if (observer.last().roles().containsKey(name)) {
             try {
                 Optional<MachineName> manager = findManager(others);
                 if (manager.isPresent()) {
                     new SwarmEnrollment(engines).removeNode(manager.orElseThrow(), machine);
                 }
-            } catch (IOException unseen) {
+            } catch (IOException failure) {
                 LOG.log(
                         Level.INFO,
-                        () -> "node stays in the swarm machine=%s reason=%s".formatted(name, unseen.getMessage()));
+                        () -> "node stays in the swarm machine=%s reason=%s".formatted(name, failure.getMessage()));
             }
         }
         machines.remove(machine);
@@ -392,7 +392,7 @@ public final class PlaySession {
         }
         boolean isDown = fault.toRunningFault().isEmpty();
         var faults = new ArrayList<FaultSetting>(isDown ? List.of() : record.faultsOf(name));
-        faults.removeIf(each -> each.kind().equals(fault.kind()));
+        faults.removeIf(existing -> existing.kind().equals(fault.kind()));
         faults.add(fault);
         updateRecord(now -> now.withFaults(name, faults));
     }
@@ -401,15 +401,15 @@ public final class PlaySession {
     public void repairFault(String name, String kind) throws IOException {
         MachineName machine = machine(name);
         FaultSetting fault = record.faultsOf(name).stream()
-                .filter(each -> each.kind().equals(kind))
+                .filter(candidate -> candidate.kind().equals(kind))
                 .findFirst()
                 .orElseThrow(() -> new HttpRefusal(404, "%s has no fault \"%s\"".formatted(name, kind)));
         if (fault.toRunningFault().isPresent()) {
             machines.clearFault(machine, fault.toRunningFault().orElseThrow());
         }
-        var left = new ArrayList<>(record.faultsOf(name));
-        left.remove(fault);
-        updateRecord(now -> now.withFaults(name, left));
+        var remaining = new ArrayList<>(record.faultsOf(name));
+        remaining.remove(fault);
+        updateRecord(now -> now.withFaults(name, remaining));
         // The power is back at once, but the machine needs some time to start.
         if (fault.toRunningFault().isEmpty() && machines.state(machine) == MachineState.STOPPED) {
             machines.start(machine, (_, _) -> {});
@@ -420,7 +420,7 @@ public final class PlaySession {
     public void switchPower(boolean on) throws IOException {
         BackgroundOperation switching = () -> {
             for (MachineName name : on ? machines.names() : machines.names().reversed()) {
-                work.reportStep((on ? SessionStep.Kind.START : SessionStep.Kind.STOP).of(name.text(), ""));
+                operations.reportStep((on ? SessionStep.Kind.START : SessionStep.Kind.STOP).of(name.text(), ""));
                 MachineState state = machines.state(name);
                 if (on && state == MachineState.STOPPED) {
                     machines.start(name, (_, _) -> {});
@@ -430,7 +430,7 @@ public final class PlaySession {
                 updateRecord(now -> now.withFaults(name.text(), List.of()));
             }
         };
-        work.start(switching, switching);
+        operations.start(switching, switching);
         sessions.markSetupFinished(record);
     }
 
@@ -451,9 +451,9 @@ public final class PlaySession {
     /// @return whether these machines have not begun it yet, so its scripts must be started
     public synchronized boolean selectLessonStep(String lesson, int step) throws IOException {
         LessonProgress before = record.lesson()
-                .filter(each -> each.name().equals(lesson))
+                .filter(progress -> progress.name().equals(lesson))
                 .orElse(new LessonProgress(lesson, step, List.of(), List.of(), Optional.empty()));
-        boolean isReady = work.state().isEmpty() && !machines.names().isEmpty();
+        boolean isReady = operations.state().isEmpty() && !machines.names().isEmpty();
         boolean isNew = isReady && !before.begun().contains(step);
         updateRecord(now -> now.withLesson(Optional.of(before.withCurrentStep(step, isNew))));
         return isNew;
@@ -465,7 +465,7 @@ public final class PlaySession {
     }
 
     public void extend(Instant now) throws IOException {
-        updateRecord(before -> before.withExpiry(now.plus(allowance.lifetime())));
+        updateRecord(before -> before.withExpiry(now.plus(limits.lifetime())));
     }
 
     /// A template that creates another session like this one.
@@ -483,7 +483,7 @@ public final class PlaySession {
 
     /// Removes all machines and the record. Work in progress fails without them, and this waits for its end.
     void close() throws IOException {
-        try (var _ = HeldLock.lock(closing)) {
+        try (var _ = HeldLock.lock(closeLock)) {
             if (sessions.exists(record)) {
                 destroy();
             }
@@ -491,7 +491,7 @@ public final class PlaySession {
     }
 
     private void destroy() throws IOException {
-        Thread making = work.close();
+        Thread making = operations.close();
         terminals.close();
         removeAllMachines();
         Interrupts.runOrFail(making::join, "interrupted while a session closes");
@@ -519,9 +519,9 @@ public final class PlaySession {
     }
 
     /// Other processes may stop or remove a machine at the same time.
-    private void runIgnoringStoppedMachine(MachineName name, BackgroundOperation errand) throws IOException {
+    private void runIgnoringStoppedMachine(MachineName name, BackgroundOperation operation) throws IOException {
         try {
-            errand.run();
+            operation.run();
         } catch (MachineFailure failed) {
             if (states.running().contains(name)) {
                 throw failed;

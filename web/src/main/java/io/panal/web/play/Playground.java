@@ -32,28 +32,28 @@ public final class Playground {
     /// Where `setup/host.sh` puts the programs that lessons use.
     private static final Path TOOLS = Path.of("/var/cache/panal/machine-tools");
     /// Enough for a daemon with two hundred small containers.
-    private static final int MACHINE_PROCESSES = 4096;
+    private static final int MACHINE_PROCESSES_MAX = 4096;
 
-    private static final int LONGEST_NAME = 200;
+    private static final int SESSION_NAME_LENGTH_MAX = 200;
     private static final Logger LOG = System.getLogger(Playground.class.getName());
 
     private final Path directory;
     private final Path home;
     private final SessionStore sessions;
     private final Templates templates;
-    private final SessionLimits allowance;
+    private final SessionLimits limits;
     private final InstantSource clock;
-    private final Map<String, PlaySession> open = new TreeMap<>();
-    private volatile Consumer<MachineSubnet> networks = _ -> {};
+    private final Map<String, PlaySession> openSessionsByKey = new TreeMap<>();
+    private volatile Consumer<MachineSubnet> onNetworkReady = _ -> {};
 
     /// @param directory the directory for its sessions and templates
     /// @param home      the program's directory, which machines run
-    public Playground(Path directory, Path home, SessionLimits allowance, InstantSource clock) {
+    public Playground(Path directory, Path home, SessionLimits limits, InstantSource clock) {
         this.directory = directory;
         this.home = home;
         this.sessions = new SessionStore(directory.resolve("sessions"));
         this.templates = new Templates(directory.resolve("templates"));
-        this.allowance = allowance;
+        this.limits = limits;
         this.clock = clock;
     }
 
@@ -64,7 +64,7 @@ public final class Playground {
     }
 
     public SessionLimits limits() {
-        return allowance;
+        return limits;
     }
 
     public Templates templates() {
@@ -74,7 +74,7 @@ public final class Playground {
     /// Provides images to all sessions, existing and future ones. Those that other processes create need
     /// another call.
     public void attachMirror(RegistryMirror mirror) throws IOException {
-        networks = mirror::serve;
+        onNetworkReady = mirror::serve;
         for (PlaySession session : all()) {
             mirror.serve(session.subnet());
         }
@@ -83,11 +83,11 @@ public final class Playground {
     /// The oldest session comes first.
     public List<PlaySession> all() throws IOException {
         var all = new ArrayList<PlaySession>();
-        synchronized (open) {
+        synchronized (openSessionsByKey) {
             var records = sessions.all();
-            open.keySet()
+            openSessionsByKey.keySet()
                     .removeIf(
-                            key -> records.stream().noneMatch(each -> each.key().equals(key)));
+                            key -> records.stream().noneMatch(stored -> stored.key().equals(key)));
             for (SessionRecord record : records) {
                 all.add(open(record));
             }
@@ -96,29 +96,29 @@ public final class Playground {
     }
 
     private PlaySession open(SessionRecord record) throws IOException {
-        PlaySession there = open.get(record.key());
-        if (there != null) {
-            return there;
+        PlaySession cached = openSessionsByKey.get(record.key());
+        if (cached != null) {
+            return cached;
         }
         var machines = Machines.at(
-                MachineSite.forInstallation(sessions.folder(record.number()).resolve(SessionStore.MACHINES), home)
+                MachineSite.forInstallation(sessions.folder(record.number()).resolve(SessionStore.MACHINES_DIRECTORY), home)
                         .withTools(TOOLS)
-                        .withLimits(new SiteLimits(allowance.session(), MACHINE_PROCESSES)));
-        var session = new PlaySession(sessions, record, machines, allowance, subnet -> networks.accept(subnet));
-        open.put(record.key(), session);
+                        .withLimits(new SiteLimits(limits.session(), MACHINE_PROCESSES_MAX)));
+        var session = new PlaySession(sessions, record, machines, limits, subnet -> onNetworkReady.accept(subnet));
+        openSessionsByKey.put(record.key(), session);
         return session;
     }
 
     /// @throws HttpRefusal 404 if there is none
     public PlaySession session(String key) throws IOException {
-        synchronized (open) {
-            PlaySession there = open.get(key);
-            if (there != null) {
-                return there;
+        synchronized (openSessionsByKey) {
+            PlaySession cached = openSessionsByKey.get(key);
+            if (cached != null) {
+                return cached;
             }
         }
         return all().stream()
-                .filter(each -> each.key().equals(key))
+                .filter(session -> session.key().equals(key))
                 .findFirst()
                 .orElseThrow(() -> new HttpRefusal(404, "this session does not exist; it may have ended"));
     }
@@ -132,17 +132,17 @@ public final class Playground {
 
     /// Adds a session for a student, if one is given.
     public PlaySession add(String name, Optional<Student> student) throws IOException {
-        if (name.length() > LONGEST_NAME || name.chars().anyMatch(Character::isISOControl)) {
+        if (name.length() > SESSION_NAME_LENGTH_MAX || name.chars().anyMatch(Character::isISOControl)) {
             throw new HttpRefusal(
-                    400, "a session's name may have at most %d characters, in one line".formatted(LONGEST_NAME));
+                    400, "a session's name may have at most %d characters, in one line".formatted(SESSION_NAME_LENGTH_MAX));
         }
         if (!HostMemory.hasRoomFor(1)) {
             throw new HttpRefusal(507, "this host is full: close a session first");
         }
         try {
             var now = clock.instant();
-            SessionRecord record = sessions.add(name, student, now, now.plus(allowance.lifetime()));
-            synchronized (open) {
+            SessionRecord record = sessions.add(name, student, now, now.plus(limits.lifetime()));
+            synchronized (openSessionsByKey) {
                 return open(record);
             }
         } catch (MachineFailure full) {
@@ -169,8 +169,8 @@ public final class Playground {
 
     private boolean closeAndEvict(PlaySession session) throws IOException {
         session.close();
-        synchronized (open) {
-            return open.remove(session.key()) != null;
+        synchronized (openSessionsByKey) {
+            return openSessionsByKey.remove(session.key()) != null;
         }
     }
 

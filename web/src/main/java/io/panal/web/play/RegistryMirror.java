@@ -28,8 +28,8 @@ public final class RegistryMirror implements Closeable {
 
     private final RegistryClient client = new RegistryClient("panal-play");
     private final RegistryServer server;
-    private final Set<MachineSubnet> served = new HashSet<>();
-    private final Set<MachineSubnet> reported = new HashSet<>();
+    private final Set<MachineSubnet> servedSubnets = new HashSet<>();
+    private final Set<MachineSubnet> warnedSubnets = new HashSet<>();
 
     /// @param directory the directory for its content
     /// @param cache     for images built from Debian's packages, shared with the lab
@@ -46,18 +46,18 @@ public final class RegistryMirror implements Closeable {
     /// Serves a network if its bridge exists.
     synchronized void serve(MachineSubnet subnet) {
         // If a network was removed and created again, the old socket still works, because the address is the same.
-        if (served.contains(subnet)) {
+        if (servedSubnets.contains(subnet)) {
             return;
         }
         try {
             var address = new InetSocketAddress(subnet.gateway().toString(), PORT);
             if (NetworkInterface.getByInetAddress(address.getAddress()) != null) {
                 server.listen(address);
-                served.add(subnet);
+                servedSubnets.add(subnet);
             }
         } catch (IOException taken) {
             // The machines then use the public registry directly.
-            if (reported.add(subnet)) {
+            if (warnedSubnets.add(subnet)) {
                 LOG.log(Level.WARNING, () -> "no mirror for %s reason=%s".formatted(subnet.cidr(), taken.getMessage()));
             }
         }

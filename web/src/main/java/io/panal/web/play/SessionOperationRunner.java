@@ -15,7 +15,7 @@ final class SessionOperationRunner {
     private static final String CLOSING = "closing";
 
     private volatile String state = "";
-    private volatile String note = "";
+    private volatile String statusMessage = "";
     private volatile Optional<SessionStep> step = Optional.empty();
     /// What to do instead of the last work, if that failed.
     private volatile Optional<BackgroundOperation> retry = Optional.empty();
@@ -33,7 +33,7 @@ final class SessionOperationRunner {
 
     /// The current step, or why the work failed.
     String statusMessage() {
-        return note;
+        return statusMessage;
     }
 
     /// Empty before the first step, and without work.
@@ -43,7 +43,7 @@ final class SessionOperationRunner {
 
     void reportStep(SessionStep next) {
         step = Optional.of(next);
-        note = next.text();
+        statusMessage = next.text();
     }
 
     /// Whether the last work failed, and may be tried again.
@@ -53,37 +53,37 @@ final class SessionOperationRunner {
 
     /// @throws HttpRefusal 409 unless the last work failed
     synchronized void retry() throws HttpRefusal {
-        BackgroundOperation again = retry.orElseThrow(
+        BackgroundOperation retryOperation = retry.orElseThrow(
                 () -> new HttpRefusal(409, "there is nothing to try again: no work of this session has failed"));
-        start(again, again);
+        start(retryOperation, retryOperation);
     }
 
     /// Reports work of an earlier process that has not succeeded.
-    synchronized void restoreFailure(String reason, BackgroundOperation again) {
-        note = reason;
-        retry = Optional.of(again);
+    synchronized void restoreFailure(String reason, BackgroundOperation retryOperation) {
+        statusMessage = reason;
+        retry = Optional.of(retryOperation);
     }
 
-    /// @param again does the same after the errand has failed at any point
+    /// @param retryOperation does the same after the errand has failed at any point
     /// @throws HttpRefusal 409 if other work is in progress
-    synchronized void start(BackgroundOperation errand, BackgroundOperation again) throws HttpRefusal {
+    synchronized void start(BackgroundOperation operation, BackgroundOperation retryOperation) throws HttpRefusal {
         if (!state.isEmpty()) {
-            throw new HttpRefusal(409, "this session is being changed: %s".formatted(note));
+            throw new HttpRefusal(409, "this session is being changed: %s".formatted(statusMessage));
         }
         state = "making";
-        note = "";
+        statusMessage = "";
         retry = Optional.empty();
-        worker = Thread.ofVirtual().name("session").start(() -> run(errand, again));
+        worker = Thread.ofVirtual().name("session").start(() -> run(operation, retryOperation));
     }
 
-    private void run(BackgroundOperation errand, BackgroundOperation again) {
+    private void run(BackgroundOperation operation, BackgroundOperation retryOperation) {
         try {
-            errand.run();
-            note = "";
+            operation.run();
+            statusMessage = "";
         } catch (IOException failed) {
             LOG.log(Level.WARNING, () -> "session not created reason=" + failed.getMessage());
-            note = String.valueOf(failed.getMessage());
-            retry = Optional.of(again);
+            statusMessage = String.valueOf(failed.getMessage());
+            retry = Optional.of(retryOperation);
         } finally {
             onOperationEnd();
         }
@@ -110,17 +110,17 @@ final class SessionOperationRunner {
     /// @param notes gets the progress
     /// @throws IOException if the work failed
     void await(Consumer<String> notes) throws IOException, InterruptedException {
-        String told = "";
+        String lastMessage = "";
         while (!state.isEmpty()) {
-            String now = note;
-            if (!now.equals(told)) {
-                told = now;
-                notes.accept(now);
+            String message = statusMessage;
+            if (!message.equals(lastMessage)) {
+                lastMessage = message;
+                notes.accept(message);
             }
             Thread.sleep(POLL_INTERVAL);
         }
-        if (!note.isEmpty()) {
-            throw new IOException(note);
+        if (!statusMessage.isEmpty()) {
+            throw new IOException(statusMessage);
         }
     }
 }

@@ -27,11 +27,11 @@ import java.util.stream.Collectors;
 final class SessionProvisioner {
     private final Machines machines;
     private final MachineSubnet subnet;
-    private final SessionLimits allowance;
-    private final ProgressListener witness;
+    private final SessionLimits limits;
+    private final ProgressListener listener;
     private final MachineEngines engines;
     private final SwarmEnrollment enrolment;
-    private final CountDownLatch begun = new CountDownLatch(1);
+    private final CountDownLatch swarmInitDone = new CountDownLatch(1);
     private final AtomicReference<Optional<SwarmEnrollment.JoinInfo>> invitation = new AtomicReference<>(Optional.empty());
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
@@ -46,11 +46,11 @@ final class SessionProvisioner {
         boolean shouldContinue();
     }
 
-    SessionProvisioner(Machines machines, MachineSubnet subnet, SessionLimits allowance, ProgressListener witness) {
+    SessionProvisioner(Machines machines, MachineSubnet subnet, SessionLimits limits, ProgressListener listener) {
         this.machines = machines;
         this.subnet = subnet;
-        this.allowance = allowance;
-        this.witness = witness;
+        this.limits = limits;
+        this.listener = listener;
         this.engines = new MachineEngines(machines);
         this.enrolment = new SwarmEnrollment(engines);
     }
@@ -61,8 +61,8 @@ final class SessionProvisioner {
     void addMachines(List<SessionTemplate.Member> members, Optional<MachineName> manager) throws IOException {
         StartQueue.HOST.run(
                 () -> createAndJoin(members, manager),
-                position -> witness.onStep(Kind.QUEUE.of("", Integer.toString(position))),
-                witness::shouldContinue);
+                position -> listener.onStep(Kind.QUEUE.of("", Integer.toString(position))),
+                listener::shouldContinue);
     }
 
     private void createAndJoin(List<SessionTemplate.Member> members, Optional<MachineName> manager) throws IOException {
@@ -75,10 +75,10 @@ final class SessionProvisioner {
         if (manager.isPresent()) {
             publishJoinInfo(enrolment.fetchJoinInfo(machines.require(manager.orElseThrow())));
         }
-        Optional<String> first = manager.isPresent()
+        Optional<String> firstManager = manager.isPresent()
                 ? Optional.empty()
                 : members.stream()
-                        .filter(each -> each.role().equals("manager"))
+                        .filter(candidate -> candidate.role().equals("manager"))
                         .map(SessionTemplate.Member::name)
                         .findFirst();
         try (var joins = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -86,9 +86,9 @@ final class SessionProvisioner {
                 machines.create(plans, (name, step) -> {
                     onMachineStep(name, step);
                     if (step.equals(Machines.UP)) {
-                        witness.onNetworkReady();
-                        Runnable enrol = () -> initOrJoinSwarm(name, roles.getOrDefault(name.text(), ""), first);
-                        if (first.equals(Optional.of(name.text()))) {
+                        listener.onNetworkReady();
+                        Runnable enrol = () -> initOrJoinSwarm(name, roles.getOrDefault(name.text(), ""), firstManager);
+                        if (firstManager.equals(Optional.of(name.text()))) {
                             enrol.run();
                         } else {
                             joins.execute(enrol);
@@ -97,7 +97,7 @@ final class SessionProvisioner {
                 });
             } finally {
                 // The others wait for the swarm as long as its first manager may still come, and no longer.
-                begun.countDown();
+                swarmInitDone.countDown();
             }
         }
         if (!failures.isEmpty()) {
@@ -108,8 +108,8 @@ final class SessionProvisioner {
     /// Runs on the thread that creates the machine.
     private void onMachineStep(MachineName name, String step) {
         boolean isWaiting = step.startsWith(Machines.WAITING);
-        witness.onStep((isWaiting ? Kind.ANSWER : Kind.CREATE).of(name.text(), ""));
-        if (isWaiting && !witness.shouldContinue()) {
+        listener.onStep((isWaiting ? Kind.ANSWER : Kind.CREATE).of(name.text(), ""));
+        if (isWaiting && !listener.shouldContinue()) {
             // The wait holds the machine's lock, which the closing of the session needs.
             Thread.currentThread().interrupt();
         }
@@ -118,22 +118,22 @@ final class SessionProvisioner {
     private MachinePlan plan(MachineName name) {
         var mirror = "http://%s:%d".formatted(subnet.gateway(), RegistryMirror.PORT);
         var options = new EngineOptions(List.of(), List.of(), List.of(), List.of(), List.of(mirror), "");
-        return new MachinePlan(name, subnet, allowance.machine(), options, List.of());
+        return new MachinePlan(name, subnet, limits.machine(), options, List.of());
     }
 
-    private void publishJoinInfo(SwarmEnrollment.JoinInfo given) {
-        invitation.set(Optional.of(given));
-        begun.countDown();
+    private void publishJoinInfo(SwarmEnrollment.JoinInfo joinInfo) {
+        invitation.set(Optional.of(joinInfo));
+        swarmInitDone.countDown();
     }
 
-    private void initOrJoinSwarm(MachineName name, String role, Optional<String> first) {
+    private void initOrJoinSwarm(MachineName name, String role, Optional<String> firstManager) {
         try {
-            if (first.equals(Optional.of(name.text()))) {
-                witness.onStep(Kind.INIT.of(name.text(), ""));
+            if (firstManager.equals(Optional.of(name.text()))) {
+                listener.onStep(Kind.INIT.of(name.text(), ""));
                 publishJoinInfo(enrolment.initSwarm(machines.require(name)));
             } else if (!role.isEmpty()) {
-                begun.await();
-                witness.onStep(Kind.JOIN.of(name.text(), role));
+                swarmInitDone.await();
+                listener.onStep(Kind.JOIN.of(name.text(), role));
                 enrolment.join(
                         machines.require(name),
                         role,
@@ -153,21 +153,21 @@ final class SessionProvisioner {
         Optional<MachineName> manager = firstManagerOf(template);
         if (manager.isPresent()) {
             long nodes = template.machines().stream()
-                    .filter(each -> !each.role().isEmpty())
+                    .filter(machine -> !machine.role().isEmpty())
                     .count();
-            witness.onStep(Kind.SWARM.of("", ""));
+            listener.onStep(Kind.SWARM.of("", ""));
             enrolment.awaitReady(manager.orElseThrow(), (int) nodes);
             populateSwarm(template, manager.orElseThrow());
         }
         for (SessionTemplate.Member member : template.machines()) {
             for (String line : member.run()) {
-                witness.onStep(Kind.RUN.of(member.name(), line));
+                listener.onStep(Kind.RUN.of(member.name(), line));
                 runOrThrow(MachineName.of(member.name()), List.of("/bin/sh", "-c", line), "");
             }
         }
         var first = MachineName.of(template.machines().getFirst().name());
         for (String check : template.checks()) {
-            witness.onStep(Kind.CHECK.of("", check));
+            listener.onStep(Kind.CHECK.of("", check));
             awaitCheck(manager.orElse(first), check);
         }
     }
@@ -188,7 +188,7 @@ final class SessionProvisioner {
                 enrolment.setNodeLabels(manager, name, member.labels());
             }
             for (String image : member.images()) {
-                witness.onStep(Kind.PULL.of(name.text(), image));
+                listener.onStep(Kind.PULL.of(name.text(), image));
                 runOrThrow(name, List.of("docker", "pull", "-q", image), "");
             }
         }
@@ -201,36 +201,36 @@ final class SessionProvisioner {
                     manager, MachineEngines.LONG_TIMEOUT, engine -> engine.post(Operation.SERVICE_CREATE, service));
         }
         for (var stack : template.stacks().entrySet()) {
-            witness.onStep(Kind.DEPLOY.of("", stack.getKey()));
+            listener.onStep(Kind.DEPLOY.of("", stack.getKey()));
             runOrThrow(manager, List.of("docker", "stack", "deploy", "-c", "-", stack.getKey()), stack.getValue());
         }
     }
 
     private void runOrThrow(MachineName name, List<String> command, String input) throws IOException {
-        CommandResult ran = new MachineShell(machines::execPrefix)
+        CommandResult result = new MachineShell(machines::execPrefix)
                 .run(name, command, new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
-        if (ran.status() != 0) {
+        if (result.status() != 0) {
             throw new IOException("%s: \"%s\" ended with status %d:\n%s"
                     .formatted(
                             name,
                             String.join(" ", command),
-                            ran.status(),
-                            ran.errors().strip()));
+                            result.status(),
+                            result.errors().strip()));
         }
     }
 
     private void awaitCheck(MachineName name, String check) throws IOException {
         long deadline = System.nanoTime() + MachineEngines.LONG_TIMEOUT.toNanos();
-        CommandResult ran = new MachineShell(machines::execPrefix).run(name, check);
-        while (ran.status() != 0) {
+        CommandResult result = new MachineShell(machines::execPrefix).run(name, check);
+        while (result.status() != 0) {
             if (System.nanoTime() > deadline) {
                 throw new IOException("\"%s\" still fails after %d s:\n%s"
                         .formatted(
                                 check,
                                 MachineEngines.LONG_TIMEOUT.toSeconds(),
-                                ran.errors().strip()));
+                                result.errors().strip()));
             }
-            ran = new MachineShell(machines::execPrefix).run(name, check);
+            result = new MachineShell(machines::execPrefix).run(name, check);
         }
     }
 }

@@ -31,20 +31,20 @@ public record SessionRecord(
         return new SessionRecord(key, number, name, createdAt, end, faults, lesson, invited, student);
     }
 
-    SessionRecord withTeacherInvited(boolean desired) {
-        return new SessionRecord(key, number, name, createdAt, endsAt, faults, lesson, desired, student);
+    SessionRecord withTeacherInvited(boolean isInvited) {
+        return new SessionRecord(key, number, name, createdAt, endsAt, faults, lesson, isInvited, student);
     }
 
     SessionRecord withLesson(Optional<LessonProgress> progress) {
         return new SessionRecord(key, number, name, createdAt, endsAt, faults, progress, invited, student);
     }
 
-    SessionRecord withFaults(String machine, List<FaultSetting> now) {
+    SessionRecord withFaults(String machine, List<FaultSetting> machineFaults) {
         var all = new TreeMap<>(faults);
-        if (now.isEmpty()) {
+        if (machineFaults.isEmpty()) {
             all.remove(machine);
         } else {
-            all.put(machine, List.copyOf(now));
+            all.put(machine, List.copyOf(machineFaults));
         }
         return new SessionRecord(key, number, name, createdAt, endsAt, all, lesson, invited, student);
     }

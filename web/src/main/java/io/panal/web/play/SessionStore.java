@@ -33,17 +33,17 @@ import tools.jackson.core.JacksonException;
 /// The records of all sessions, each in its own directory. All processes share them.
 public final class SessionStore {
     private static final Logger LOG = System.getLogger(SessionStore.class.getName());
-    private static final String RECORD = "session.json";
+    private static final String RECORD_FILE = "session.json";
     /// The template of a session that is not formed yet.
-    private static final String UNFINISHED = "unfinished.json";
+    private static final String UNFINISHED_TEMPLATE_FILE = "unfinished.json";
     /// The storage of its machines. It exists while there are machines.
-    static final String MACHINES = "host";
+    static final String MACHINES_DIRECTORY = "host";
 
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int KEY_BYTES = 16;
     /// Session 1 uses 192.168.111.0/24.
-    private static final int FIRST_NETWORK = 110;
-    private static final int MOST = 139;
+    private static final int SUBNET_OCTET_OFFSET = 110;
+    private static final int SESSIONS_MAX = 139;
 
     private final Path directory;
 
@@ -76,7 +76,7 @@ public final class SessionStore {
     }
 
     private Optional<SessionRecord> load(int number) throws IOException {
-        return read(folder(number).resolve(RECORD), SessionRecord.class);
+        return read(folder(number).resolve(RECORD_FILE), SessionRecord.class);
     }
 
     private static <T> Optional<T> read(Path file, Class<T> type) throws IOException {
@@ -103,8 +103,8 @@ public final class SessionStore {
         Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         return ExclusiveFileLock.callLocked(directory.resolve("lock"), _ -> {
-            int number = IntStream.rangeClosed(1, MOST)
-                    .filter(each -> !isTaken(each) && isSubnetFree(each))
+            int number = IntStream.rangeClosed(1, SESSIONS_MAX)
+                    .filter(candidate -> !isTaken(candidate) && isSubnetFree(candidate))
                     .findFirst()
                     .orElseThrow(() -> new MachineFailure("there is no free network for another session"));
             var key = new byte[KEY_BYTES];
@@ -127,13 +127,13 @@ public final class SessionStore {
 
     /// Whether a session uses this number. Directories that an interrupted creation or removal left do not count.
     private boolean isTaken(int number) {
-        return Files.exists(folder(number).resolve(RECORD))
-                || Files.exists(folder(number).resolve(MACHINES));
+        return Files.exists(folder(number).resolve(RECORD_FILE))
+                || Files.exists(folder(number).resolve(MACHINES_DIRECTORY));
     }
 
     /// @throws HttpRefusal 404 if this or another process has removed the session
     void save(SessionRecord session) throws IOException {
-        write(folder(session.number()).resolve(RECORD), session);
+        write(folder(session.number()).resolve(RECORD_FILE), session);
     }
 
     private static void write(Path file, Object value) throws IOException {
@@ -146,20 +146,20 @@ public final class SessionStore {
 
     /// Notes what a session is to become, until [#markSetupFinished].
     void markSetupStarted(SessionRecord session, SessionTemplate template) throws IOException {
-        write(folder(session.number()).resolve(UNFINISHED), template);
+        write(folder(session.number()).resolve(UNFINISHED_TEMPLATE_FILE), template);
     }
 
     void markSetupFinished(SessionRecord session) throws IOException {
-        Files.deleteIfExists(folder(session.number()).resolve(UNFINISHED));
+        Files.deleteIfExists(folder(session.number()).resolve(UNFINISHED_TEMPLATE_FILE));
     }
 
     Optional<SessionTemplate> loadUnfinishedTemplate(SessionRecord session) throws IOException {
-        return read(folder(session.number()).resolve(UNFINISHED), SessionTemplate.class);
+        return read(folder(session.number()).resolve(UNFINISHED_TEMPLATE_FILE), SessionTemplate.class);
     }
 
     boolean exists(SessionRecord session) throws IOException {
         return load(session.number())
-                .filter(each -> each.key().equals(session.key()))
+                .filter(stored -> stored.key().equals(session.key()))
                 .isPresent();
     }
 
@@ -167,24 +167,24 @@ public final class SessionStore {
     void remove(SessionRecord session) throws IOException {
         Path folder = folder(session.number());
         // Delete the record last: while it exists, an interrupted removal is found and repeated.
-        Files.deleteIfExists(folder.resolve(MACHINES));
+        Files.deleteIfExists(folder.resolve(MACHINES_DIRECTORY));
         markSetupFinished(session);
-        Files.deleteIfExists(folder.resolve(RECORD));
+        Files.deleteIfExists(folder.resolve(RECORD_FILE));
         Files.deleteIfExists(folder);
     }
 
     static MachineSubnet subnet(int number) throws MachineFailure {
-        return MachineSubnet.parse("192.168.%d.1/24".formatted(FIRST_NETWORK + number));
+        return MachineSubnet.parse("192.168.%d.1/24".formatted(SUBNET_OCTET_OFFSET + number));
     }
 
     private static boolean isSubnetFree(int number) {
         try {
             MachineSubnet subnet = subnet(number);
             return NetworkInterface.networkInterfaces()
-                    .flatMap(each -> each.getInterfaceAddresses().stream())
-                    .filter(each -> each.getAddress() instanceof Inet4Address)
-                    .noneMatch(each ->
-                            overlaps(subnet, each.getAddress().getHostAddress(), each.getNetworkPrefixLength()));
+                    .flatMap(networkInterface -> networkInterface.getInterfaceAddresses().stream())
+                    .filter(address -> address.getAddress() instanceof Inet4Address)
+                    .noneMatch(address ->
+                            overlaps(subnet, address.getAddress().getHostAddress(), address.getNetworkPrefixLength()));
         } catch (IOException unknown) {
             return false;
         }

@@ -58,17 +58,17 @@ public record SessionTemplate(
     }
 
     long managerCount() {
-        return machines.stream().filter(each -> each.role().equals("manager")).count();
+        return machines.stream().filter(machine -> machine.role().equals("manager")).count();
     }
 
-    /// @param most maximum number of machines in a session
+    /// @param maxMachines maximum number of machines in a session
     /// @throws HttpRefusal 400 with the error
-    SessionTemplate validate(int most) throws HttpRefusal {
+    SessionTemplate validate(int maxMachines) throws HttpRefusal {
         require(
                 isName(name),
                 "a template's name may contain only lower-case letters, digits and hyphens: \"%s\"".formatted(name));
         require(!machines.isEmpty(), "template \"%s\" has no machines".formatted(name));
-        require(machines.size() <= most, "template \"%s\" has more machines than a session may have".formatted(name));
+        require(machines.size() <= maxMachines, "template \"%s\" has more machines than a session may have".formatted(name));
         var names = new HashSet<String>();
         for (Member member : machines) {
             require(names.add(member.name()), "two machines are called \"%s\"".formatted(member.name()));
@@ -82,7 +82,7 @@ public record SessionTemplate(
             }
         }
         boolean needsSwarm =
-                machines.stream().anyMatch(each -> !each.role().isEmpty()) || !services.isEmpty() || !stacks.isEmpty();
+                machines.stream().anyMatch(machine -> !machine.role().isEmpty()) || !services.isEmpty() || !stacks.isEmpty();
         require(!needsSwarm || managerCount() > 0, "template \"%s\" needs a manager".formatted(name));
         return this;
     }
@@ -91,9 +91,9 @@ public record SessionTemplate(
         return text != null && text.matches("[a-z0-9][a-z0-9-]{0,62}");
     }
 
-    private static void require(boolean isMet, String otherwise) throws HttpRefusal {
+    private static void require(boolean isMet, String message) throws HttpRefusal {
         if (!isMet) {
-            throw new HttpRefusal(400, otherwise);
+            throw new HttpRefusal(400, message);
         }
     }
 }

@@ -17,36 +17,36 @@ final class StartQueue {
 
     private static final long POLL_MILLIS = 200;
 
-    private final int places;
+    private final int maxConcurrent;
     /// The sessions that start their machines, then those that wait.
     private final List<Object> tickets = new ArrayList<>();
 
-    /// @param places how many sessions may start machines at the same time
-    StartQueue(int places) {
-        this.places = places;
+    /// @param maxConcurrent how many sessions may start machines at the same time
+    StartQueue(int maxConcurrent) {
+        this.maxConcurrent = maxConcurrent;
     }
 
     /// Does the work when its turn has come.
     ///
-    /// @param waiting gets the position among those who wait, from 1
+    /// @param onPosition gets the position among those who wait, from 1
     /// @throws IOException also if the work is no longer wanted before its turn
-    void run(BackgroundOperation work, IntConsumer waiting, BooleanSupplier isNeeded) throws IOException {
+    void run(BackgroundOperation operation, IntConsumer onPosition, BooleanSupplier isNeeded) throws IOException {
         Object ticket = new Object();
         try {
-            awaitSlot(ticket, waiting, isNeeded);
-            work.run();
+            awaitSlot(ticket, onPosition, isNeeded);
+            operation.run();
         } finally {
             leave(ticket);
         }
     }
 
-    private synchronized void awaitSlot(Object ticket, IntConsumer waiting, BooleanSupplier isNeeded) throws IOException {
+    private synchronized void awaitSlot(Object ticket, IntConsumer onPosition, BooleanSupplier isNeeded) throws IOException {
         tickets.add(ticket);
-        while (tickets.indexOf(ticket) >= places) {
+        while (tickets.indexOf(ticket) >= maxConcurrent) {
             if (!isNeeded.getAsBoolean()) {
                 throw new IOException("the session was closed");
             }
-            waiting.accept(tickets.indexOf(ticket) - places + 1);
+            onPosition.accept(tickets.indexOf(ticket) - maxConcurrent + 1);
             Interrupts.runOrFail(
                     () -> TimeUnit.MILLISECONDS.timedWait(this, POLL_MILLIS), "interrupted while other sessions start");
         }

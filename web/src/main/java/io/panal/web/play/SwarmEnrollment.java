@@ -17,13 +17,13 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// Joins machines to a swarm.
 final class SwarmEnrollment {
-    private static final String LISTEN = "0.0.0.0:2377";
+    private static final String LISTEN_ADDRESS = "0.0.0.0:2377";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-    private static final int MOST_TRIES = 5;
+    private static final int JOIN_ATTEMPTS_MAX = 5;
 
     private final MachineEngines engines;
     /// Managers join one after the other, because each join changes the swarm's quorum.
-    private final ReentrantLock managers = new ReentrantLock(true);
+    private final ReentrantLock managerJoinLock = new ReentrantLock(true);
 
     SwarmEnrollment(MachineEngines engines) {
         this.engines = engines;
@@ -41,7 +41,7 @@ final class SwarmEnrollment {
     /// Creates a swarm with one machine.
     JoinInfo initSwarm(Machine machine) throws IOException {
         var request =
-                Map.of("ListenAddr", LISTEN, "AdvertiseAddr", machine.address().toString());
+                Map.of("ListenAddr", LISTEN_ADDRESS, "AdvertiseAddr", machine.address().toString());
         engines.call(machine.name(), MachineEngines.LONG_TIMEOUT, engine -> engine.postText(Operation.SWARM_INIT, request));
         return fetchJoinInfo(machine);
     }
@@ -57,7 +57,7 @@ final class SwarmEnrollment {
     /// @param role `manager` or `worker`
     void join(Machine machine, String role, JoinInfo invitation) throws IOException {
         if (role.equals("manager")) {
-            try (var _ = HeldLock.lock(managers)) {
+            try (var _ = HeldLock.lock(managerJoinLock)) {
                 join(machine, invitation, invitation.token(role));
             }
         } else {
@@ -68,7 +68,7 @@ final class SwarmEnrollment {
     private void join(Machine machine, JoinInfo invitation, String token) throws IOException {
         var request = Map.of(
                 "ListenAddr",
-                LISTEN,
+                LISTEN_ADDRESS,
                 "AdvertiseAddr",
                 machine.address().toString(),
                 "RemoteAddrs",
@@ -85,7 +85,7 @@ final class SwarmEnrollment {
                     return;
                 }
                 // The swarm cannot accept nodes during an election.
-                if (attempt == MOST_TRIES) {
+                if (attempt == JOIN_ATTEMPTS_MAX) {
                     throw refused;
                 }
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos() << attempt);

@@ -24,7 +24,7 @@ final class SwarmObserver {
 
     private final MachineEngines engines;
     private volatile Optional<MachineName> lastManager = Optional.empty();
-    private volatile long lookedAtNanos =
+    private volatile long polledAtNanos =
             System.nanoTime() - Duration.ofHours(1).toNanos();
     private volatile Observation last = new Observation(Map.of(), Map.of());
 
@@ -57,29 +57,29 @@ final class SwarmObserver {
 
     /// The time since the last observation began.
     Duration age() {
-        return Duration.ofNanos(System.nanoTime() - lookedAtNanos);
+        return Duration.ofNanos(System.nanoTime() - polledAtNanos);
     }
 
     /// Asks again.
     ///
     /// @param running machines whose engines can answer
     Observation poll(List<MachineName> running) {
-        lookedAtNanos = System.nanoTime();
+        polledAtNanos = System.nanoTime();
         var roles = new HashMap<String, NodeRole>();
-        var shared = new TreeSet<Integer>();
+        var servicePorts = new TreeSet<Integer>();
         lastManager = running.stream()
                 .sorted((a, b) ->
                         Boolean.compare(lastManager.equals(Optional.of(b)), lastManager.equals(Optional.of(a))))
-                .filter(name -> tryReadFromManager(name, roles, shared))
+                .filter(name -> tryReadFromManager(name, roles, servicePorts))
                 .findFirst();
         var ports = new TreeMap<String, List<Integer>>();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
-            var asked = new TreeMap<String, Future<Set<Integer>>>();
-            running.forEach(name -> asked.put(name.text(), scope.submit(() -> fetchContainerPorts(name))));
-            for (var response : asked.entrySet()) {
+            var pendingPorts = new TreeMap<String, Future<Set<Integer>>>();
+            running.forEach(name -> pendingPorts.put(name.text(), scope.submit(() -> fetchContainerPorts(name))));
+            for (var response : pendingPorts.entrySet()) {
                 Set<Integer> ofMachine = response.getValue().get();
                 if (roles.containsKey(response.getKey())) {
-                    ofMachine.addAll(shared);
+                    ofMachine.addAll(servicePorts);
                 }
                 ports.put(response.getKey(), List.copyOf(ofMachine));
             }
@@ -120,8 +120,8 @@ final class SwarmObserver {
                     engines.call(name, MachineEngines.SHORT_TIMEOUT, engine -> engine.list(Operation.CONTAINER_LIST))) {
                 addPorts(container.trees("Ports"), "PublicPort", ports);
             }
-        } catch (IOException silent) {
-            LOG.log(Level.DEBUG, () -> "no ports machine=%s reason=%s".formatted(name, silent.getMessage()));
+        } catch (IOException failure) {
+            LOG.log(Level.DEBUG, () -> "no ports machine=%s reason=%s".formatted(name, failure.getMessage()));
         }
         return ports;
     }

@@ -54,12 +54,12 @@ record TemplateExporter(MachineEngines engines, MachineName manager) {
     }
 
     private static Map<String, Object> withoutNullFields(JsonObject tree) {
-        var known = new TreeMap<String, Object>();
+        var fields = new TreeMap<String, Object>();
         tree.map().forEach((name, value) -> {
             if (value != null) {
-                known.put(name, value);
+                fields.put(name, value);
             }
         });
-        return known;
+        return fields;
     }
 }

@@ -51,7 +51,7 @@ public final class Templates {
         }
         if (Files.isDirectory(directory)) {
             for (Path file : Directories.list(directory).stream()
-                    .filter(each -> each.toString().endsWith(".yaml"))
+                    .filter(path -> path.toString().endsWith(".yaml"))
                     .sorted()
                     .toList()) {
                 loadCustom(file).ifPresent(template -> all.add(new Entry(template, true)));
@@ -88,7 +88,7 @@ public final class Templates {
     private Optional<SessionTemplate> find(String name) throws IOException {
         return all().stream()
                 .map(Entry::template)
-                .filter(each -> each.name().equals(name))
+                .filter(template -> template.name().equals(name))
                 .findFirst();
     }
 
@@ -143,7 +143,7 @@ public final class Templates {
     /// @throws HttpRefusal 404 if there is no own template with this name
     public void remove(String name) throws IOException {
         boolean isOwn = all().stream()
-                .anyMatch(each -> each.isCustom() && each.template().name().equals(name));
+                .anyMatch(entry -> entry.isCustom() && entry.template().name().equals(name));
         if (!isOwn) {
             throw new HttpRefusal(404, "you have no template called \"%s\"".formatted(name));
         }

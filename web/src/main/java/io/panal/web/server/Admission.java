@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 final class Admission {
     private final Playground playground;
     /// The ids of the students in a locked class; empty while it admits everybody.
-    private Optional<Set<String>> locked = Optional.empty();
+    private Optional<Set<String>> admittedStudentIds = Optional.empty();
 
     Admission(Playground playground) {
         this.playground = playground;
@@ -29,41 +29,41 @@ final class Admission {
     /// @param name empty for the student's
     /// @throws HttpRefusal 423 if the class is locked to this student, 429 if the student has enough sessions
     synchronized PlaySession admit(Student student, String name) throws IOException {
-        if (locked.isPresent() && !locked.orElseThrow().contains(student.id())) {
+        if (admittedStudentIds.isPresent() && !admittedStudentIds.orElseThrow().contains(student.id())) {
             throw new HttpRefusal(423, "this class is locked to new students: ask your teacher to unlock it");
         }
         List<String> names = sessionNames(student);
-        int most = playground.limits().sessions();
-        if (names.size() >= most) {
+        int maxSessions = playground.limits().sessions();
+        if (names.size() >= maxSessions) {
             throw new HttpRefusal(
-                    429, "you have as many sessions as a student may have (%d): close one".formatted(most));
+                    429, "you have as many sessions as a student may have (%d): close one".formatted(maxSessions));
         }
-        String free = IntStream.rangeClosed(1, names.size() + 1)
+        String defaultName = IntStream.rangeClosed(1, names.size() + 1)
                 .mapToObj(number -> number == 1 ? student.name() : "%s (%d)".formatted(student.name(), number))
-                .filter(each -> !names.contains(each))
+                .filter(candidate -> !names.contains(candidate))
                 .findFirst()
                 .orElseThrow();
-        return playground.add(name.isEmpty() ? free : name, Optional.of(student));
+        return playground.add(name.isEmpty() ? defaultName : name, Optional.of(student));
     }
 
     private List<String> sessionNames(Student student) throws IOException {
         return playground.all().stream()
                 .map(PlaySession::record)
-                .filter(each -> each.student().map(Student::id).equals(Optional.of(student.id())))
-                .map(each -> each.name())
+                .filter(session -> session.student().map(Student::id).equals(Optional.of(student.id())))
+                .map(session -> session.name())
                 .toList();
     }
 
     synchronized boolean isLocked() {
-        return locked.isPresent();
+        return admittedStudentIds.isPresent();
     }
 
     /// Admits only the students who have a session now, or everybody again.
-    synchronized void lock(boolean desired) throws IOException {
-        if (!desired) {
-            locked = Optional.empty();
-        } else if (locked.isEmpty()) {
-            locked = Optional.of(playground.all().stream()
+    synchronized void lock(boolean shouldLock) throws IOException {
+        if (!shouldLock) {
+            admittedStudentIds = Optional.empty();
+        } else if (admittedStudentIds.isEmpty()) {
+            admittedStudentIds = Optional.of(playground.all().stream()
                     .flatMap(session -> session.record().student().stream())
                     .map(Student::id)
                     .collect(Collectors.toCollection(HashSet::new)));
@@ -72,8 +72,8 @@ final class Admission {
 
     /// The teacher has ended a session of this student. If it was the last one, a locked class admits them no more.
     synchronized void onSessionClosedByTeacher(Student student) throws IOException {
-        if (locked.isPresent() && sessionNames(student).isEmpty()) {
-            locked.orElseThrow().remove(student.id());
+        if (admittedStudentIds.isPresent() && sessionNames(student).isEmpty()) {
+            admittedStudentIds.orElseThrow().remove(student.id());
         }
     }
 }

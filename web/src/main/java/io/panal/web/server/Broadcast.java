@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 /// connects again and starts afresh.
 public final class Broadcast {
     private static final Logger LOG = System.getLogger(Broadcast.class.getName());
-    private static final int MOST_WAITING = 500;
+    private static final int QUEUED_MESSAGES_MAX = 500;
     private static final Duration PING_INTERVAL = Duration.ofSeconds(20);
-    private static final Duration TIMEOUT = Duration.ofSeconds(70);
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(70);
 
     private final Set<BlockingQueue<String>> listeners = ConcurrentHashMap.newKeySet();
 
@@ -44,30 +44,30 @@ public final class Broadcast {
     }
 
     /// Serves one browser until it disconnects, including the cluster's messages.
-    public void serve(WebSocket socket, InitialMessages beginning, ClusterWatch cluster) throws IOException {
-        var waiting = new LinkedBlockingQueue<String>(MOST_WAITING);
-        listeners.add(waiting);
-        Runnable end = cluster.subscribe(message -> offer(waiting, message.toString()));
-        Thread sender = Thread.ofVirtual().name("live").start(() -> runSendLoop(socket, waiting, beginning));
+    public void serve(WebSocket socket, InitialMessages initial, ClusterWatch cluster) throws IOException {
+        var queue = new LinkedBlockingQueue<String>(QUEUED_MESSAGES_MAX);
+        listeners.add(queue);
+        Runnable unsubscribe = cluster.subscribe(message -> offer(queue, message.toString()));
+        Thread sender = Thread.ofVirtual().name("live").start(() -> runSendLoop(socket, queue, initial));
         try {
             while (socket.receive().isPresent()) {
                 // Only the server sends messages here.
             }
         } finally {
-            end.run();
-            listeners.remove(waiting);
+            unsubscribe.run();
+            listeners.remove(queue);
             sender.interrupt();
         }
     }
 
-    private void runSendLoop(WebSocket socket, BlockingQueue<String> waiting, InitialMessages beginning) {
+    private void runSendLoop(WebSocket socket, BlockingQueue<String> queue, InitialMessages initial) {
         try (socket) {
-            for (String message : beginning.messages()) {
+            for (String message : initial.messages()) {
                 socket.send(message);
             }
             long pingedNanos = System.nanoTime();
-            while (listeners.contains(waiting) && socket.silentNanos() < TIMEOUT.toNanos()) {
-                String next = waiting.poll(PING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            while (listeners.contains(queue) && socket.silentNanos() < SILENCE_TIMEOUT.toNanos()) {
+                String next = queue.poll(PING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
                 if (next != null) {
                     socket.send(next);
                 }

@@ -43,7 +43,7 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
         gate.requireTeacher(call);
         String text = JsonRecords.read(call.exchange(), Message.class)
                 .text()
-                .filter(each -> !each.isBlank())
+                .filter(value -> !value.isBlank())
                 .orElseThrow(() -> new HttpRefusal(400, "\"text\" is missing: the message"));
         String message = JsonRecords.JSON.writeValueAsString(Map.of("message", text));
         for (PlaySession session : gate.playground().all()) {
@@ -61,7 +61,7 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
         gate.requireTeacher(call);
         String command = JsonRecords.read(call.exchange(), ExecRequest.class)
                 .command()
-                .filter(each -> !each.isBlank())
+                .filter(value -> !value.isBlank())
                 .orElseThrow(() -> new HttpRefusal(400, "\"command\" must be a line for the shell"));
         List<Future<Result>> running = new ArrayList<>();
         List<Result> results = new ArrayList<>();
@@ -69,8 +69,8 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
             for (PlaySession session : gate.playground().all()) {
                 running.add(scope.submit(() -> executeInFirstMachine(session, command)));
             }
-            for (Future<Result> each : running) {
-                results.add(each.get());
+            for (Future<Result> future : running) {
+                results.add(future.get());
             }
         } catch (ExecutionException broken) {
             throw new IOException("the command could not be run in all sessions", broken.getCause());
@@ -90,7 +90,7 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
             return new Result(session.key(), name, "", 1, "", "no machine of this session is running");
         }
         String machine = first.orElseThrow().name();
-        CommandResult ran = session.shell().run(session.machine(machine), command);
-        return new Result(session.key(), name, machine, ran.status(), ran.output(), ran.errors());
+        CommandResult result = session.shell().run(session.machine(machine), command);
+        return new Result(session.key(), name, machine, result.status(), result.output(), result.errors());
     }
 }

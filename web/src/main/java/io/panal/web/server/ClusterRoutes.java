@@ -10,19 +10,19 @@ import java.io.IOException;
 
 /// Calls to the engines of a session's machines, and of its dashboard.
 record ClusterRoutes(SessionAccess gate) implements RouteGroup, ClusterAccess {
-    private static final String SESSION = "/api/sessions/{key}";
+    private static final String SESSION_PATH = "/api/sessions/{key}";
 
     @Override
     public void register(Router router) {
         for (String method : EngineProxy.METHODS) {
-            router.on(method, SESSION + "/machines/{name}/engine/{path...}", this::proxyToMachine);
+            router.on(method, SESSION_PATH + "/machines/{name}/engine/{path...}", this::proxyToMachine);
         }
         new DashboardRoutes(this).register(router);
     }
 
     @Override
     public String path() {
-        return SESSION;
+        return SESSION_PATH;
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.util.Map;
 
 /// The texts for faults on the time line.
 final class FaultEvents {
-    private static final Map<String, Event.Text> BROUGHT = Map.of(
+    private static final Map<String, Event.Text> INJECTION_TEXTS_BY_KIND = Map.of(
             "kill", new Event.Text("%s loses its power", "%s se queda sin corriente"),
             "stop", new Event.Text("%s shuts down", "%s se apaga"),
             "pause", new Event.Text("%s is frozen", "%s se congela"),
@@ -18,7 +18,7 @@ final class FaultEvents {
     private FaultEvents() {}
 
     static Event injectionEvent(String kind, String machine) {
-        Event.Text text = BROUGHT.getOrDefault(kind, new Event.Text("%s has a fault", "%s tiene un fallo"));
+        Event.Text text = INJECTION_TEXTS_BY_KIND.getOrDefault(kind, new Event.Text("%s has a fault", "%s tiene un fallo"));
         return event(machine, text);
     }
 

@@ -12,11 +12,11 @@ import java.io.OutputStream;
 /// Reads and writes files of machines. Programs in the machine do the work, so no path can lead to the host's
 /// files.
 record FileRoutes(SessionAccess gate) implements RouteGroup {
-    private static final String FILES = "/api/sessions/{key}/machines/{name}/files";
+    private static final String FILES_PATH = "/api/sessions/{key}/machines/{name}/files";
 
     @Override
     public void register(Router router) {
-        router.on("GET", FILES, this::read).on("PUT", FILES, this::write).on("DELETE", FILES, this::delete);
+        router.on("GET", FILES_PATH, this::read).on("PUT", FILES_PATH, this::write).on("DELETE", FILES_PATH, this::delete);
     }
 
     private MachineFiles files(Call call) throws IOException {
@@ -49,8 +49,8 @@ record FileRoutes(SessionAccess gate) implements RouteGroup {
 
     private void write(Call call) throws IOException {
         String length = call.exchange().header("Content-Length").orElse("0");
-        if (length.length() > 18 || Long.parseLong(length) > MachineFiles.MOST_BYTES) {
-            throw new HttpRefusal(413, "a file may have at most %d MB".formatted(MachineFiles.MOST_BYTES >> 20));
+        if (length.length() > 18 || Long.parseLong(length) > MachineFiles.FILE_BYTES_MAX) {
+            throw new HttpRefusal(413, "a file may have at most %d MB".formatted(MachineFiles.FILE_BYTES_MAX >> 20));
         }
         files(call).write(requireAbsolutePath(call), call.exchange().body());
         call.exchange().respondEmpty(204);

@@ -12,9 +12,9 @@ import java.util.List;
 
 /// A session's machines, as a lesson uses them.
 public record LessonMachines(PlaySession session) implements MachineShell {
-    private static final String LONGEST_SECONDS = "300";
+    private static final String SCRIPT_TIMEOUT_SECONDS = "300";
     /// Combines both output streams in their order, as a terminal does.
-    private static final String JOINED = "exec 2>&1; eval \"$1\"";
+    private static final String MERGED_OUTPUT_WRAPPER = "exec 2>&1; eval \"$1\"";
 
     @Override
     public List<String> machines() throws IOException {
@@ -25,14 +25,14 @@ public record LessonMachines(PlaySession session) implements MachineShell {
     public ScriptResult run(String machine, String script) throws IOException {
         MachineName name = session.machine(machine);
         List<String> command =
-                List.of("timeout", "--kill-after=5", LONGEST_SECONDS, "/bin/bash", "-c", JOINED, "lesson", script);
+                List.of("timeout", "--kill-after=5", SCRIPT_TIMEOUT_SECONDS, "/bin/bash", "-c", MERGED_OUTPUT_WRAPPER, "lesson", script);
         CommandResult execution = session.shell().run(name, command, InputStream.nullInputStream());
         return new ScriptResult(execution.status(), execution.output());
     }
 
     @Override
-    public void injectOrRepairFault(String machine, String kind, boolean isMended) throws IOException {
-        if (isMended) {
+    public void injectOrRepairFault(String machine, String kind, boolean isRepair) throws IOException {
+        if (isRepair) {
             session.repairFault(machine, kind);
         } else {
             session.injectFault(machine, new FaultSetting(kind, 0));

@@ -25,8 +25,8 @@ import java.util.Optional;
 
 /// Calls for lessons: their texts, and a session's way through them.
 record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
-    private static final String LESSON = "/api/sessions/{key}/lesson";
-    private static final Map<String, String> PICTURES = Map.of(
+    private static final String LESSON_PATH = "/api/sessions/{key}/lesson";
+    private static final Map<String, String> IMAGE_TYPES_BY_EXTENSION = Map.of(
             "png", "image/png",
             "jpg", "image/jpeg",
             "jpeg", "image/jpeg",
@@ -39,9 +39,9 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         router.on("GET", "/api/lessons", this::list)
                 .on("GET", "/api/lessons/{name}", this::respondWithLesson)
                 .on("GET", "/api/lessons/{name}/assets/{place...}", this::respondWithImage)
-                .on("PUT", LESSON, this::selectStep)
-                .on("POST", LESSON + "/verify", this::verify)
-                .on("POST", LESSON + "/reset", this::reset);
+                .on("PUT", LESSON_PATH, this::selectStep)
+                .on("POST", LESSON_PATH + "/verify", this::verify)
+                .on("POST", LESSON_PATH + "/reset", this::reset);
     }
 
     private record LessonSummary(
@@ -89,8 +89,8 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
 
     private void respondWithLesson(Call call) throws IOException {
         LessonCourse course = requireCourse(call.name("name"));
-        String asked = call.query().text("language");
-        String language = asked.isEmpty() ? "en" : asked;
+        String requestedLanguage = call.query().text("language");
+        String language = requestedLanguage.isEmpty() ? "en" : requestedLanguage;
         List<StepResponse> steps =
                 course.steps().stream().map(step -> StepResponse.of(step, language)).toList();
         JsonRecords.respond(
@@ -101,12 +101,12 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         Path file = courses.picture(call.name("name"), call.name("place"))
                 .orElseThrow(() -> new HttpRefusal(404, "the course has no such image"));
         String name = file.getFileName().toString();
-        String end = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+        String extension = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
         // SVG files may contain scripts, which would run with this server's origin if the file is opened directly.
         call.exchange()
                 .responseHeader("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; sandbox");
         call.exchange().responseHeader("X-Content-Type-Options", "nosniff");
-        call.exchange().respond(200, PICTURES.getOrDefault(end, "application/octet-stream"), Files.readAllBytes(file));
+        call.exchange().respond(200, IMAGE_TYPES_BY_EXTENSION.getOrDefault(extension, "application/octet-stream"), Files.readAllBytes(file));
     }
 
     private LessonCourse requireCourse(String name) throws IOException {
@@ -132,20 +132,20 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
                 requested.name().orElseThrow(() -> new HttpRefusal(400, "\"name\" is missing: the lesson's name")));
         requireStep(course, requested.step());
         boolean isFirst = begunSteps(session, course).isEmpty();
-        Optional<String> shown = Optional.empty();
+        Optional<String> foregroundCommand = Optional.empty();
         if (session.selectLessonStep(course.name(), requested.step())) {
-            CourseRunner tutor = new CourseRunner(course, new LessonMachines(session));
+            CourseRunner runner = new CourseRunner(course, new LessonMachines(session));
             try {
                 if (isFirst) {
-                    tutor.copyAssets();
+                    runner.copyAssets();
                 }
-                shown = tutor.beginStep(requested.step());
+                foregroundCommand = runner.beginStep(requested.step());
             } catch (InvalidCourseException problem) {
                 throw new HttpRefusal(409, String.valueOf(problem.getMessage()));
             }
         }
         gate.notifyChanged(session);
-        JsonRecords.respond(call.exchange(), 200, Map.of("run", shown.orElse("")));
+        JsonRecords.respond(call.exchange(), 200, Map.of("run", foregroundCommand.orElse("")));
     }
 
     private static List<Integer> begunSteps(PlaySession session, LessonCourse course) {
@@ -180,7 +180,7 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
             throw new HttpRefusal(409, String.valueOf(problem.getMessage()));
         }
         var check = new LessonProgress.Check(progress.step(), verdict.passed(), verdict.message(), Instant.now());
-        session.updateLessonProgress(now -> now.map(each -> each.name().equals(course.name()) ? each.withCheck(check) : each));
+        session.updateLessonProgress(now -> now.map(current -> current.name().equals(course.name()) ? current.withCheck(check) : current));
         gate.notifyChanged(session);
         JsonRecords.respond(call.exchange(), 200, verdict);
     }
@@ -193,18 +193,18 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         PlaySession session = gate.session(call);
         LessonCourse course = requireCourse(requireProgress(session).name());
         requireStep(course, step);
-        CourseRunner tutor = new CourseRunner(course, new LessonMachines(session));
-        if (!tutor.canSkipTo(step)) {
+        CourseRunner runner = new CourseRunner(course, new LessonMachines(session));
+        if (!runner.canSkipTo(step)) {
             throw new HttpRefusal(409, "this course has no solutions for its steps: start again with the first step");
         }
         SessionTemplate template = gate.playground().templates().requireByName(course.template());
         session.recreateFrom(template, () -> {
             if (step > 0) {
-                tutor.copyAssets();
+                runner.copyAssets();
             }
-            for (int each = 0; each < step; each++) {
-                session.reportStep(SessionStep.Kind.SOLVE.of("", "%d/%d".formatted(each + 1, step)));
-                tutor.solve(each);
+            for (int index = 0; index < step; index++) {
+                session.reportStep(SessionStep.Kind.SOLVE.of("", "%d/%d".formatted(index + 1, step)));
+                runner.solve(index);
             }
             session.updateLessonProgress(_ -> Optional.of(LessonProgress.startingAt(course.name(), step)));
         });

@@ -25,24 +25,24 @@ import java.util.stream.Collectors;
 /// are in use, whoever holds the most loses the one that has been idle longest.
 final class MachinePortForwarder implements Closeable {
     private static final Logger LOG = System.getLogger(MachinePortForwarder.class.getName());
-    private static final int MOST_WITHOUT_RANGE = 200;
+    private static final int EPHEMERAL_PORTS_MAX = 200;
 
-    private final InetAddress listen;
+    private final InetAddress listenAddress;
     private final Optional<PortRange> range;
-    private final int most;
-    private final Budget ports;
-    private final Map<Target, ForwardedPort> open = new HashMap<>();
-    private final Budget clients = Budget.ofMemory("forwarded connections", 2, Acceptor.RELAY_BYTES);
+    private final int maxPorts;
+    private final Budget portBudget;
+    private final Map<Target, ForwardedPort> openPorts = new HashMap<>();
+    private final Budget connectionBudget = Budget.ofMemory("forwarded connections", 2, Acceptor.RELAY_BYTES);
     /// The place in the range to try next, so that a port is used again as late as possible.
-    private int next;
+    private int nextOffset;
 
     /// @param listen the address at which this host can be reached
     /// @param range the range of ports; without one, the kernel chooses the ports
     MachinePortForwarder(InetAddress listen, Optional<PortRange> range) {
-        this.listen = listen;
+        this.listenAddress = listen;
         this.range = range;
-        this.most = range.map(PortRange::size).orElse(MOST_WITHOUT_RANGE);
-        this.ports = new Budget(most);
+        this.maxPorts = range.map(PortRange::size).orElse(EPHEMERAL_PORTS_MAX);
+        this.portBudget = new Budget(maxPorts);
     }
 
     /// A port of a machine.
@@ -62,20 +62,20 @@ final class MachinePortForwarder implements Closeable {
     /// @param holder who is charged for the port
     /// @return the URL that admits a browser
     synchronized String open(String host, Target target, String holder) throws IOException {
-        ForwardedPort forwarded = open.get(target);
+        ForwardedPort forwarded = openPorts.get(target);
         if (forwarded == null) {
             ServerSocketChannel listening = bindFreePort();
             var proxy = new PortProxy(
                     listening.socket().getLocalPort(),
                     target.address(),
                     UUID.randomUUID().toString());
-            Budget.Share share = ports.take(holder, 1, () -> close(target));
-            Acceptor socket = Acceptor.start(listening, clients, (client, connection) -> {
+            Budget.Share share = portBudget.take(holder, 1, () -> close(target));
+            Acceptor socket = Acceptor.start(listening, connectionBudget, (client, connection) -> {
                 share.touch();
                 proxy.serve(client, connection);
             });
             forwarded = new ForwardedPort(proxy, socket, share);
-            open.put(target, forwarded);
+            openPorts.put(target, forwarded);
         }
         forwarded.share().touch();
         return "http://%s:%d%s"
@@ -84,27 +84,27 @@ final class MachinePortForwarder implements Closeable {
 
     private ServerSocketChannel bindFreePort() throws IOException {
         if (range.isEmpty()) {
-            return Acceptor.bind(new InetSocketAddress(listen, 0));
+            return Acceptor.bind(new InetSocketAddress(listenAddress, 0));
         }
-        PortRange given = range.orElseThrow();
-        Optional<ServerSocketChannel> free = bindIn(given);
+        PortRange portRange = range.orElseThrow();
+        Optional<ServerSocketChannel> free = bindIn(portRange);
         if (free.isEmpty()) {
             // Other programs may use a part of the range, so free one port however many are open.
-            ports.evictUntilFree(most - open.size() + 1L);
-            free = bindIn(given);
+            portBudget.evictUntilFree(maxPorts - openPorts.size() + 1L);
+            free = bindIn(portRange);
         }
         return free.orElseThrow(() -> new HttpRefusal(
                 409,
                 "this server cannot listen on any port from %d to %d: start it with other --ports"
-                        .formatted(given.first(), given.last())));
+                        .formatted(portRange.first(), portRange.last())));
     }
 
-    private Optional<ServerSocketChannel> bindIn(PortRange given) throws IOException {
-        for (int tried = 0; tried < most; tried++) {
-            int port = given.first() + next;
-            next = (next + 1) % most;
+    private Optional<ServerSocketChannel> bindIn(PortRange portRange) throws IOException {
+        for (int tried = 0; tried < maxPorts; tried++) {
+            int port = portRange.first() + nextOffset;
+            nextOffset = (nextOffset + 1) % maxPorts;
             try {
-                return Optional.of(Acceptor.bind(new InetSocketAddress(listen, port)));
+                return Optional.of(Acceptor.bind(new InetSocketAddress(listenAddress, port)));
             } catch (BindException taken) {
                 LOG.log(Level.DEBUG, () -> "port skipped port=%d reason=%s".formatted(port, taken.getMessage()));
             }
@@ -114,12 +114,12 @@ final class MachinePortForwarder implements Closeable {
 
     /// The keys of sessions with open ports.
     synchronized Set<String> sessionKeys() {
-        return open.keySet().stream().map(Target::session).collect(Collectors.toSet());
+        return openPorts.keySet().stream().map(Target::session).collect(Collectors.toSet());
     }
 
     /// Closes a session's ports, because another session may soon get its addresses.
     synchronized void closePortsOf(String session) {
-        for (Target target : List.copyOf(open.keySet())) {
+        for (Target target : List.copyOf(openPorts.keySet())) {
             if (target.session().equals(session)) {
                 close(target);
             }
@@ -127,7 +127,7 @@ final class MachinePortForwarder implements Closeable {
     }
 
     private synchronized void close(Target target) {
-        ForwardedPort forwarded = open.remove(target);
+        ForwardedPort forwarded = openPorts.remove(target);
         if (forwarded != null) {
             forwarded.share().close();
             Acceptor.closeQuietly(forwarded.socket());
@@ -136,6 +136,6 @@ final class MachinePortForwarder implements Closeable {
 
     @Override
     public synchronized void close() {
-        List.copyOf(open.keySet()).forEach(this::close);
+        List.copyOf(openPorts.keySet()).forEach(this::close);
     }
 }

@@ -22,21 +22,21 @@ import tools.jackson.databind.JsonNode;
 
 /// Calls for a session's machines: creating, removing, faults, and shells.
 record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) implements RouteGroup {
-    private static final String MACHINES = "/api/sessions/{key}/machines";
-    private static final String MACHINE = MACHINES + "/{name}";
+    private static final String MACHINES_PATH = "/api/sessions/{key}/machines";
+    private static final String MACHINE_PATH = MACHINES_PATH + "/{name}";
     /// Bash if the host has it, as for root's login shell.
-    private static final List<String> LOGIN =
+    private static final List<String> LOGIN_SHELL =
             List.of("/bin/sh", "-c", "cd; [ -x /bin/bash ] && exec /bin/bash -l; exec /bin/sh -l");
 
     @Override
     public void register(Router router) {
-        router.on("POST", MACHINES, this::create)
-                .on("DELETE", MACHINE, this::remove)
-                .on("POST", MACHINE + "/exec", this::execute)
-                .on("POST", MACHINE + "/faults", this::injectFault)
-                .on("DELETE", MACHINE + "/faults/{kind}", this::repairFault)
-                .on("POST", MACHINE + "/ports/{port}", this::openPort)
-                .on("GET", MACHINE + "/terminals/{id}", this::openMachineTerminal)
+        router.on("POST", MACHINES_PATH, this::create)
+                .on("DELETE", MACHINE_PATH, this::remove)
+                .on("POST", MACHINE_PATH + "/exec", this::execute)
+                .on("POST", MACHINE_PATH + "/faults", this::injectFault)
+                .on("DELETE", MACHINE_PATH + "/faults/{kind}", this::repairFault)
+                .on("POST", MACHINE_PATH + "/ports/{port}", this::openPort)
+                .on("GET", MACHINE_PATH + "/terminals/{id}", this::openMachineTerminal)
                 .on("GET", "/api/sessions/{key}/tasks/{task}/terminals/{id}", this::openTaskTerminal);
     }
 
@@ -100,7 +100,7 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
     private void notifyAndRespondWithMachine(Call call, PlaySession session) throws IOException {
         gate.notifyChanged(session);
         MachineView machine = session.view().machines().stream()
-                .filter(each -> each.name().equals(call.name("name")))
+                .filter(candidate -> candidate.name().equals(call.name("name")))
                 .findFirst()
                 .orElseThrow(() -> new HttpRefusal(404, "the machine is gone"));
         JsonRecords.respond(call.exchange(), 200, machine);
@@ -133,7 +133,7 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
     private void openMachineTerminal(Call call) throws IOException {
         PlaySession session = gate.session(call);
         MachineName machine = session.machine(call.name("name"));
-        serveTerminal(call, session, machine, LOGIN);
+        serveTerminal(call, session, machine, LOGIN_SHELL);
     }
 
     private void openTaskTerminal(Call call) throws IOException {
@@ -150,21 +150,21 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
 
     /// Shows the browser the terminal that its call names.
     ///
-    /// @param place the terminal's location, in which its name is unique
+    /// @param scope the terminal's location, in which its name is unique
     /// @param command the command for a new terminal
-    static void serveTerminal(Call call, SessionTerminals terminals, String place, SessionTerminals.Command command)
+    static void serveTerminal(Call call, SessionTerminals terminals, String scope, SessionTerminals.Command command)
             throws IOException {
         String id = call.name("id");
         if (!id.matches("[A-Za-z0-9-]{1,32}")) {
             throw new HttpRefusal(400, "a terminal's name must have 1 to 32 letters, digits or hyphens");
         }
         var size = new Terminal.Size(intQueryParameter(call, "columns", 80), intQueryParameter(call, "rows", 24));
-        Terminal terminal = terminals.open("%s/%s".formatted(place, id), command, size);
+        Terminal terminal = terminals.open("%s/%s".formatted(scope, id), command, size);
         terminal.serve(WebSocket.accept(call.exchange()));
     }
 
-    private static int intQueryParameter(Call call, String name, int otherwise) {
+    private static int intQueryParameter(Call call, String name, int defaultValue) {
         String text = call.query().text(name);
-        return text.matches("\\d{1,5}") ? Integer.parseInt(text) : otherwise;
+        return text.matches("\\d{1,5}") ? Integer.parseInt(text) : defaultValue;
     }
 }

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 ///
 /// @param start the request line or status line
 record MessageHead(String start, List<String> lines) {
-    private static final int MOST_BYTES = 32 << 10;
+    private static final int HEAD_BYTES_MAX = 32 << 10;
     /// A line of two bytes takes fifty in memory.
-    private static final int MOST_LINES = 256;
+    private static final int HEADER_LINES_MAX = 256;
 
     MessageHead {
         lines = List.copyOf(lines);
@@ -25,7 +25,7 @@ record MessageHead(String start, List<String> lines) {
     static MessageHead read(InputStream in) throws IOException {
         var lines = new ArrayList<String>();
         var line = new StringBuilder();
-        for (int count = 0; count < MOST_BYTES && lines.size() <= MOST_LINES; count++) {
+        for (int count = 0; count < HEAD_BYTES_MAX && lines.size() <= HEADER_LINES_MAX; count++) {
             int next = in.read();
             if (next < 0) {
                 throw new EOFException("the connection ended before the end of an HTTP head");
@@ -38,7 +38,7 @@ record MessageHead(String start, List<String> lines) {
                 return new MessageHead(lines.getFirst(), lines.subList(1, lines.size()));
             }
         }
-        throw new IOException("an HTTP head is longer than %d bytes or %d lines".formatted(MOST_BYTES, MOST_LINES));
+        throw new IOException("an HTTP head is longer than %d bytes or %d lines".formatted(HEAD_BYTES_MAX, HEADER_LINES_MAX));
     }
 
     /// A request's target, or a response's status; empty if there is none.

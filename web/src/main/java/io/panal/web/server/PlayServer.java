@@ -24,7 +24,7 @@ import java.util.Optional;
 /// The playground's server, with the page and all calls that it uses.
 public final class PlayServer implements Closeable {
     private static final Logger LOG = System.getLogger(PlayServer.class.getName());
-    private static final Duration EXPIRY_PERIOD = Duration.ofSeconds(10);
+    private static final Duration EXPIRY_CHECK_INTERVAL = Duration.ofSeconds(10);
 
     private final RequestAuthenticator guard;
     private final PageFiles pages;
@@ -32,7 +32,7 @@ public final class PlayServer implements Closeable {
     private final Router router = new Router(call -> {
         throw new HttpRefusal(404, "there is no %s %s".formatted(call.exchange().method(), call.path()));
     });
-    private final HttpServer server = new HttpServer(this::respond, ClientLimits.standard(), RequestAuthenticator.HEADERS);
+    private final HttpServer server = new HttpServer(this::respond, ClientLimits.standard(), RequestAuthenticator.SECURITY_HEADERS);
     private final MachinePortForwarder forwarder;
     private final SessionAccess gate;
     private final Thread expiry;
@@ -97,7 +97,7 @@ public final class PlayServer implements Closeable {
     private void runExpiryLoop() {
         try {
             while (true) {
-                Thread.sleep(EXPIRY_PERIOD);
+                Thread.sleep(EXPIRY_CHECK_INTERVAL);
                 try {
                     playground.closeExpired();
                     releaseEndedSessions();

@@ -22,19 +22,19 @@ import java.util.stream.Stream;
 /// @param port a port of this host
 /// @param token a secret that opens only this port
 record PortProxy(int port, InetSocketAddress target, String token) implements Acceptor.Handler {
-    private static final String LINK = "/.panal-pass/";
-    private static final String COOKIE = "panal-pass-";
-    private static final int CONNECT_MILLISECONDS = 5000;
-    private static final int HEAD_MILLISECONDS = 30_000;
-    private static final int PIECE_BYTES = 16 << 10;
-    private static final String NO_PASS = """
+    private static final String ACCESS_PATH_PREFIX = "/.panal-pass/";
+    private static final String COOKIE_PREFIX = "panal-pass-";
+    private static final int CONNECT_TIMEOUT_MILLIS = 5000;
+    private static final int HEADER_READ_TIMEOUT_MILLIS = 30_000;
+    private static final int COPY_BUFFER_BYTES = 16 << 10;
+    private static final String FORBIDDEN_MESSAGE = """
             This port belongs to a session of the playground. To open it, click on the port in your session.
             Este puerto pertenece a una sesión. Para abrirlo, pulsa el puerto en tu sesión.
             """;
 
     /// The path that admits a browser, and leads it to the path that follows.
     String accessPath() {
-        return LINK + token + "/";
+        return ACCESS_PATH_PREFIX + token + "/";
     }
 
     @Override
@@ -42,7 +42,7 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
         Socket client = channel.socket();
         var in = new BufferedInputStream(client.getInputStream());
         client.setTcpNoDelay(true);
-        client.setSoTimeout(HEAD_MILLISECONDS);
+        client.setSoTimeout(HEADER_READ_TIMEOUT_MILLIS);
         MessageHead request = MessageHead.read(in);
         client.setSoTimeout(0);
         String path = request.targetOrStatus();
@@ -50,8 +50,8 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
             String location = "Location: /" + path.substring(accessPath().length());
             String cookie = "Set-Cookie: %s; Path=/; HttpOnly; SameSite=Lax".formatted(accessCookie());
             respond(client, "303 See Other", List.of(location, cookie, "Referrer-Policy: no-referrer"), "");
-        } else if (cookies(request).noneMatch(each -> equalsInConstantTime(each, accessCookie())) || isCrossOriginWebSocket(request)) {
-            respond(client, "403 Forbidden", List.of(), NO_PASS);
+        } else if (cookies(request).noneMatch(candidate -> equalsInConstantTime(candidate, accessCookie())) || isCrossOriginWebSocket(request)) {
+            respond(client, "403 Forbidden", List.of(), FORBIDDEN_MESSAGE);
         } else {
             try (var server = new Socket()) {
                 new ProxiedExchange(client, in, server, share).relay(request, target);
@@ -60,7 +60,7 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
     }
 
     private String accessCookie() {
-        return COOKIE + port + "=" + token;
+        return COOKIE_PREFIX + port + "=" + token;
     }
 
     private static Stream<String> cookies(MessageHead request) {
@@ -70,7 +70,7 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
     }
 
     private static List<String> withoutAccessCookies(Stream<String> cookies) {
-        return cookies.filter(each -> !each.startsWith(COOKIE)).toList();
+        return cookies.filter(cookie -> !cookie.startsWith(COOKIE_PREFIX)).toList();
     }
 
     private static boolean isUpgrade(MessageHead request) {
@@ -83,8 +83,8 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
         return isUpgrade(request) && !request.headerValues("Origin").stream().allMatch(ownOrigin::equals);
     }
 
-    private static boolean equalsInConstantTime(String shown, String known) {
-        return MessageDigest.isEqual(shown.getBytes(StandardCharsets.UTF_8), known.getBytes(StandardCharsets.UTF_8));
+    private static boolean equalsInConstantTime(String actual, String expected) {
+        return MessageDigest.isEqual(actual.getBytes(StandardCharsets.UTF_8), expected.getBytes(StandardCharsets.UTF_8));
     }
 
     private static void respond(Socket client, String status, List<String> headers, String text) throws IOException {
@@ -113,7 +113,7 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
             InputStream fromServer;
             MessageHead response;
             try {
-                server.connect(target, CONNECT_MILLISECONDS);
+                server.connect(target, CONNECT_TIMEOUT_MILLIS);
                 server.setTcpNoDelay(true);
                 rewriteRequest(request).write(server.getOutputStream());
                 if (!isUpgrade(request)) {
@@ -121,7 +121,7 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
                 }
                 fromServer = new BufferedInputStream(server.getInputStream());
                 response = readFinalResponseHead(fromServer);
-            } catch (IOException silent) {
+            } catch (IOException unreachable) {
                 respond(client, "502 Bad Gateway", List.of(), """
                         No web server responds at port %1$d. If its service is still starting, reload this page.
                         Ningún servidor web responde en el puerto %1$d. Si su servicio está arrancando, recarga la página.
@@ -171,9 +171,9 @@ record PortProxy(int port, InetSocketAddress target, String token) implements Ac
             });
         }
 
-        private void copy(InputStream from, OutputStream to, long most) throws IOException {
-            byte[] piece = new byte[PIECE_BYTES];
-            for (long left = most; left > 0; share.touch()) {
+        private void copy(InputStream from, OutputStream to, long maxBytes) throws IOException {
+            byte[] piece = new byte[COPY_BUFFER_BYTES];
+            for (long left = maxBytes; left > 0; share.touch()) {
                 int count = from.read(piece, 0, (int) Math.min(piece.length, left));
                 if (count < 0) {
                     return;

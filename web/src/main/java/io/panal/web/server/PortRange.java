@@ -13,7 +13,7 @@ public record PortRange(int first, int last) {
         int hyphen = text.indexOf('-');
         var range = new PortRange(
                 Integer.parseInt(text.substring(0, hyphen)), Integer.parseInt(text.substring(hyphen + 1)));
-        return Optional.of(range).filter(each -> each.first <= each.last && each.last <= 65535);
+        return Optional.of(range).filter(candidate -> candidate.first <= candidate.last && candidate.last <= 65535);
     }
 
     int size() {

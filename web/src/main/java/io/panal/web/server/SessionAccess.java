@@ -16,7 +16,7 @@ public final class SessionAccess {
     private final RequestAuthenticator guard;
     private final Playground playground;
     private final Admission admission;
-    private final Map<String, SessionUpdatePublisher> lives = new ConcurrentHashMap<>();
+    private final Map<String, SessionUpdatePublisher> updatesBySessionKey = new ConcurrentHashMap<>();
 
     SessionAccess(RequestAuthenticator guard, Playground playground) {
         this.guard = guard;
@@ -61,7 +61,7 @@ public final class SessionAccess {
 
     /// The session's messages to browsers.
     SessionUpdatePublisher updatesOf(PlaySession session) {
-        return lives.computeIfAbsent(session.key(), _ -> new SessionUpdatePublisher(session));
+        return updatesBySessionKey.computeIfAbsent(session.key(), _ -> new SessionUpdatePublisher(session));
     }
 
     /// Sends a message to all browsers that show a session.
@@ -76,11 +76,11 @@ public final class SessionAccess {
 
     /// The keys of sessions that browsers have opened.
     Set<String> sessionKeys() {
-        return Set.copyOf(lives.keySet());
+        return Set.copyOf(updatesBySessionKey.keySet());
     }
 
     void onSessionEnded(String key) {
-        SessionUpdatePublisher live = lives.remove(key);
+        SessionUpdatePublisher live = updatesBySessionKey.remove(key);
         if (live != null) {
             live.end();
         }

@@ -25,7 +25,7 @@ import java.util.Optional;
 
 /// Calls for sessions and templates.
 record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
-    private static final String SESSION = "/api/sessions/{key}";
+    private static final String SESSION_PATH = "/api/sessions/{key}";
 
     @Override
     public void register(Router router) {
@@ -35,28 +35,28 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
                 .on("DELETE", "/api/templates/{name}", this::removeTemplate)
                 .on("GET", "/api/sessions", this::list)
                 .on("POST", "/api/sessions", this::create)
-                .on("GET", SESSION, this::get)
-                .on("DELETE", SESSION, this::close)
-                .on("GET", SESSION + "/live", this::streamLiveUpdates)
-                .on("POST", SESSION + "/extend", this::extend)
-                .on("POST", SESSION + "/stop", call -> switchPower(call, false))
-                .on("POST", SESSION + "/start", call -> switchPower(call, true))
-                .on("POST", SESSION + "/setup", this::provisionFromTemplate)
-                .on("POST", SESSION + "/retry", this::retry)
-                .on("POST", SESSION + "/clone", this::cloneSession)
-                .on("POST", SESSION + "/template", this::saveAsTemplate)
-                .on("POST", SESSION + "/invite", this::inviteTeacher);
+                .on("GET", SESSION_PATH, this::get)
+                .on("DELETE", SESSION_PATH, this::close)
+                .on("GET", SESSION_PATH + "/live", this::streamLiveUpdates)
+                .on("POST", SESSION_PATH + "/extend", this::extend)
+                .on("POST", SESSION_PATH + "/stop", call -> switchPower(call, false))
+                .on("POST", SESSION_PATH + "/start", call -> switchPower(call, true))
+                .on("POST", SESSION_PATH + "/setup", this::provisionFromTemplate)
+                .on("POST", SESSION_PATH + "/retry", this::retry)
+                .on("POST", SESSION_PATH + "/clone", this::cloneSession)
+                .on("POST", SESSION_PATH + "/template", this::saveAsTemplate)
+                .on("POST", SESSION_PATH + "/invite", this::inviteTeacher);
     }
 
     private void respondWithVisitorInfo(Call call) throws IOException {
-        var allowance = gate.playground().limits();
+        var limits = gate.playground().limits();
         JsonRecords.respond(
                 call.exchange(),
                 200,
                 Map.of(
                         "role", gate.role(call),
-                        "machines", allowance.machines(),
-                        "hours", allowance.lifetime().toMinutes() / 60.0,
+                        "machines", limits.machines(),
+                        "hours", limits.lifetime().toMinutes() / 60.0,
                         "version", Release.CURRENT,
                         "local", gate.isLocal(call)));
     }
@@ -70,7 +70,7 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         static TemplateView of(Templates.Entry listed) {
             SessionTemplate template = listed.template();
             long managers = template.machines().stream()
-                    .filter(each -> each.role().equals("manager"))
+                    .filter(machine -> machine.role().equals("manager"))
                     .count();
             return new TemplateView(
                     template.name(), template.title(), template.machines().size(), managers, listed.isCustom());
@@ -121,10 +121,10 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         if (gate.role(call) == VisitorRole.TEACHER) {
             return gate.playground().add(name);
         }
-        String given = claim.flatMap(StudentClaim::name)
+        String studentName = claim.flatMap(StudentClaim::name)
                 .orElseThrow(() -> new HttpRefusal(400, "your name is missing: send \"student\": {\"name\": \"...\"}"));
         String address = Budget.source(call.exchange().peer().orElse(null));
-        return gate.admission().admit(Student.of(claim.flatMap(StudentClaim::id).orElse(address), given), name);
+        return gate.admission().admit(Student.of(claim.flatMap(StudentClaim::id).orElse(address), studentName), name);
     }
 
     private void create(Call call) throws IOException {

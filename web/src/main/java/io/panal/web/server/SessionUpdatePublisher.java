@@ -18,17 +18,17 @@ import java.util.concurrent.TimeUnit;
 /// Sends browsers a session's changes. It reads nothing while no browser is connected.
 final class SessionUpdatePublisher {
     private static final Logger LOG = System.getLogger(SessionUpdatePublisher.class.getName());
-    private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     /// While work is in progress, browsers get each step.
-    private static final Duration QUICK_PERIOD = Duration.ofMillis(200);
+    private static final Duration BUSY_POLL_INTERVAL = Duration.ofMillis(200);
     /// Longer than a browser needs to notice a broken connection and to open another.
-    private static final Duration ANNOUNCE_PERIOD = Duration.ofMinutes(1);
+    private static final Duration ANNOUNCEMENT_RETENTION = Duration.ofMinutes(1);
 
     private final PlaySession session;
     private final Broadcast broadcast = new Broadcast();
     private final ClusterWatch cluster;
-    private final Semaphore news = new Semaphore(0);
-    private String shown = "";
+    private final Semaphore changeSignal = new Semaphore(0);
+    private String lastSentState = "";
     private boolean isWatching;
     private volatile Optional<Announcement> announcement = Optional.empty();
 
@@ -58,14 +58,14 @@ final class SessionUpdatePublisher {
     private List<String> initialMessages() throws IOException {
         String state = stateMessage();
         return announcement
-                .filter(last -> System.nanoTime() - last.nanos() < ANNOUNCE_PERIOD.toNanos())
+                .filter(last -> System.nanoTime() - last.nanos() < ANNOUNCEMENT_RETENTION.toNanos())
                 .map(last -> List.of(state, last.message()))
                 .orElse(List.of(state));
     }
 
     /// Something has changed, so send it to the browsers now.
     void notifyChanged() {
-        news.release();
+        changeSignal.release();
     }
 
     void end() {
@@ -90,8 +90,8 @@ final class SessionUpdatePublisher {
             do {
                 session.refresh();
                 boolean isBusy = publish();
-                boolean _ = news.tryAcquire((isBusy ? QUICK_PERIOD : PERIOD).toMillis(), TimeUnit.MILLISECONDS);
-                news.drainPermits();
+                boolean _ = changeSignal.tryAcquire((isBusy ? BUSY_POLL_INTERVAL : POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
+                changeSignal.drainPermits();
             } while (!stopIfNoListeners());
         } catch (IOException failed) {
             LOG.log(Level.WARNING, () -> "session not watched reason=" + failed.getMessage());
@@ -106,8 +106,8 @@ final class SessionUpdatePublisher {
     /// @return whether the session is being changed
     private boolean publish() throws IOException {
         String now = stateMessage();
-        if (!now.equals(shown)) {
-            shown = now;
+        if (!now.equals(lastSentState)) {
+            lastSentState = now;
             broadcast.send(now);
         }
         broadcast.send(JsonRecords.JSON.writeValueAsString(Map.of("stats", session.loads())));

@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads, compares, deploys and removes stacks, with the code of `panal stack`. Readers may do none of it.
 final class StackRoutes implements RouteGroup {
-    private static final int LONGEST_FILE = 200_000;
+    private static final int FILE_LENGTH_MAX = 200_000;
 
     /// Beyond these, the oldest deployments are forgotten: of one cluster, and of all sessions.
-    private static final int MOST_OF_A_CLUSTER = 16;
+    private static final int DEPLOYMENTS_PER_CLUSTER_MAX = 16;
 
-    private static final int MOST = 1000;
+    private static final int DEPLOYMENTS_MAX = 1000;
 
     private final ClusterAccess access;
     private final SequencedMap<StackKey, Deployment> deployments = new LinkedHashMap<>();
@@ -49,9 +49,9 @@ final class StackRoutes implements RouteGroup {
         StackEditing.Change toChange(StackKey stack) throws HttpRefusal {
             var file = new EditedComposeFile(
                     stack.name(), Objects.requireNonNullElse(text, ""), Objects.requireNonNullElse(variables, ""));
-            if (file.text().length() + file.variables().length() > LONGEST_FILE) {
+            if (file.text().length() + file.variables().length() > FILE_LENGTH_MAX) {
                 throw new HttpRefusal(
-                        413, "the page takes %d characters at most: use `panal stack deploy`".formatted(LONGEST_FILE));
+                        413, "the page takes %d characters at most: use `panal stack deploy`".formatted(FILE_LENGTH_MAX));
             }
             return new StackEditing.Change(file, Objects.equals(prune, true), Objects.equals(pull, true));
         }
@@ -78,11 +78,11 @@ final class StackRoutes implements RouteGroup {
 
     private void respondWithComposeFile(Call call) throws IOException {
         String name = authorizeStack(call).name();
-        boolean isWritten = call.query().isSet("running");
+        boolean isGenerated = call.query().isSet("running");
         JsonRecords.respond(
                 call.exchange(),
                 200,
-                run(access.manager(call), stacks -> isWritten ? stacks.generateSource(name) : stacks.loadSource(name)));
+                run(access.manager(call), stacks -> isGenerated ? stacks.generateSource(name) : stacks.loadSource(name)));
     }
 
     private void review(Call call) throws IOException {
@@ -94,14 +94,14 @@ final class StackRoutes implements RouteGroup {
 
     private void deploy(Call call) throws IOException {
         StackKey stack = authorizeStack(call);
-        ChangeRequest typed = JsonRecords.read(call.exchange(), ChangeRequest.class);
-        StackEditing.Change change = typed.toChange(stack);
+        ChangeRequest request = JsonRecords.read(call.exchange(), ChangeRequest.class);
+        StackEditing.Change change = request.toChange(stack);
         refuseIfChanging(stack);
         DaemonAddress manager = access.manager(call);
         // Once the file is kept, it must be deployed too.
         call.exchange().setDisconnectListener(() -> {});
         StackEditing.AcceptedChange accepted = run(
-                        manager, stacks -> stacks.accept(change, Objects.requireNonNullElse(typed.revision(), "")))
+                        manager, stacks -> stacks.accept(change, Objects.requireNonNullElse(request.revision(), "")))
                 .orElseThrow(() -> new HttpRefusal(
                         409, "somebody has changed stack %s meanwhile: review it again".formatted(stack.name())));
         var deployment = new Deployment(manager, accepted);
@@ -143,9 +143,9 @@ final class StackRoutes implements RouteGroup {
         return new StackKey(call.names().getOrDefault("key", ""), name);
     }
 
-    private static <T> T run(DaemonAddress manager, StackOperation<T> step) throws IOException {
+    private static <T> T run(DaemonAddress manager, StackOperation<T> operation) throws IOException {
         try (var session = new ServerSession(manager, new PrintStream(OutputStream.nullOutputStream()))) {
-            return step.apply(new StackEditing(session));
+            return operation.apply(new StackEditing(session));
         } catch (CommandFailure refused) {
             throw new HttpRefusal(400, refused.text());
         } catch (RefusedException refused) {
@@ -169,9 +169,9 @@ final class StackRoutes implements RouteGroup {
         List<StackKey> stacks = deployments.keySet().stream()
                 .filter(other -> other.session().equals(stack.session()))
                 .toList();
-        if (stacks.size() >= MOST_OF_A_CLUSTER) {
+        if (stacks.size() >= DEPLOYMENTS_PER_CLUSTER_MAX) {
             discardDeployment(stacks.getFirst());
-        } else if (deployments.size() >= MOST) {
+        } else if (deployments.size() >= DEPLOYMENTS_MAX) {
             discardDeployment(deployments.sequencedKeySet().getFirst());
         }
         deployments.put(stack, deployment);

@@ -56,10 +56,10 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
         Object fetch(EngineClient engine) throws IOException;
     }
 
-    private void respond(Call call, EngineQuery reading) throws IOException {
+    private void respond(Call call, EngineQuery query) throws IOException {
         DaemonAddress manager = access.manager(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            JsonRecords.respond(call.exchange(), 200, reading.fetch(engine));
+            JsonRecords.respond(call.exchange(), 200, query.fetch(engine));
         } catch (RefusedException refused) {
             if (!refused.isNotFound()) {
                 throw new HttpRefusal(refused.status(), String.valueOf(refused.getMessage()));

@@ -11,9 +11,9 @@ import java.util.Map;
 /// The terminals of one session, by the names that browsers choose.
 public final class SessionTerminals implements Closeable {
     /// Each needs two threads and a process.
-    private static final int MOST = 40;
+    private static final int TERMINALS_MAX = 40;
 
-    private final Map<String, Terminal> open = new HashMap<>();
+    private final Map<String, Terminal> terminalsByName = new HashMap<>();
 
     /// The command for a new terminal.
     public interface Command {
@@ -24,31 +24,31 @@ public final class SessionTerminals implements Closeable {
     ///
     /// @throws HttpRefusal 409 if there are too many
     public Terminal open(String name, Command command, Terminal.Size size) throws IOException {
-        synchronized (open) {
-            Terminal there = open.get(name);
-            if (there != null) {
-                return there;
+        synchronized (terminalsByName) {
+            Terminal existing = terminalsByName.get(name);
+            if (existing != null) {
+                return existing;
             }
-            if (open.size() >= MOST) {
-                throw new HttpRefusal(409, "%d terminals are open: close some first".formatted(MOST));
+            if (terminalsByName.size() >= TERMINALS_MAX) {
+                throw new HttpRefusal(409, "%d terminals are open: close some first".formatted(TERMINALS_MAX));
             }
             Terminal started = Terminal.start(command.commandLine(), size, () -> unregister(name));
-            open.put(name, started);
+            terminalsByName.put(name, started);
             return started;
         }
     }
 
     private void unregister(String name) {
-        synchronized (open) {
-            open.remove(name);
+        synchronized (terminalsByName) {
+            terminalsByName.remove(name);
         }
     }
 
     /// Ends terminals whose names begin with this.
     public void closeByPrefix(String prefix) {
         List<Terminal> ended = new ArrayList<>();
-        synchronized (open) {
-            open.forEach((name, terminal) -> {
+        synchronized (terminalsByName) {
+            terminalsByName.forEach((name, terminal) -> {
                 if (name.startsWith(prefix)) {
                     ended.add(terminal);
                 }

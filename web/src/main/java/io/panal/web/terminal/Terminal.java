@@ -20,18 +20,18 @@ import java.util.concurrent.TimeUnit;
 /// A program in a terminal, which several browsers can show.
 public final class Terminal implements Closeable {
     private static final Logger LOG = System.getLogger(Terminal.class.getName());
-    private static final int MOST_TYPED = 256;
-    private static final int MOST_SIDE = 1000;
+    private static final int QUEUED_INPUTS_MAX = 256;
+    private static final int COLUMNS_OR_ROWS_MAX = 1000;
     private static final Duration PING_INTERVAL = Duration.ofSeconds(20);
-    private static final Duration TIMEOUT = Duration.ofSeconds(70);
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(70);
 
-    private final PseudoTerminal screen;
+    private final PseudoTerminal pty;
     private final Process process;
     private final ScrollbackBuffer output = new ScrollbackBuffer();
-    private final BlockingQueue<byte[]> typed = new ArrayBlockingQueue<>(MOST_TYPED);
+    private final BlockingQueue<byte[]> inputQueue = new ArrayBlockingQueue<>(QUEUED_INPUTS_MAX);
 
-    private Terminal(PseudoTerminal screen, Process process) {
-        this.screen = screen;
+    private Terminal(PseudoTerminal pty, Process process) {
+        this.pty = pty;
         this.process = process;
     }
 
@@ -39,41 +39,41 @@ public final class Terminal implements Closeable {
     public record Size(int columns, int rows) {
         /// Limits a browser's values to those that a terminal supports.
         public Size {
-            columns = Math.clamp(columns, 2, MOST_SIDE);
-            rows = Math.clamp(rows, 1, MOST_SIDE);
+            columns = Math.clamp(columns, 2, COLUMNS_OR_ROWS_MAX);
+            rows = Math.clamp(rows, 1, COLUMNS_OR_ROWS_MAX);
         }
     }
 
     /// Starts a program.
     ///
-    /// @param over runs once, after the program has ended
-    public static Terminal start(List<String> command, Size size, Runnable over) throws IOException {
-        PseudoTerminal screen = PseudoTerminal.open();
+    /// @param onExit runs once, after the program has ended
+    public static Terminal start(List<String> command, Size size, Runnable onExit) throws IOException {
+        PseudoTerminal pty = PseudoTerminal.open();
         try {
-            screen.resize(size.columns(), size.rows());
+            pty.resize(size.columns(), size.rows());
             // A shell opens the device. If this process did, it might become its controlling terminal, whose end
             // would kill it.
             var line = new ArrayList<>(List.of(
                     "/bin/sh",
                     "-c",
                     "exec setsid -c \"$@\" <>\"$0\" >&0 2>&0",
-                    screen.device().toString()));
+                    pty.device().toString()));
             line.addAll(command);
             Process process = new ProcessBuilder(line).start();
             process.getOutputStream().close();
-            var terminal = new Terminal(screen, process);
-            Thread.ofPlatform().name("terminal output").daemon().start(() -> terminal.pumpOutput(over));
+            var terminal = new Terminal(pty, process);
+            Thread.ofPlatform().name("terminal output").daemon().start(() -> terminal.pumpOutput(onExit));
             Thread.ofPlatform().name("terminal input").daemon().start(terminal::pumpInput);
             return terminal;
         } catch (IOException failed) {
-            screen.close();
+            pty.close();
             throw failed;
         }
     }
 
-    private void pumpOutput(Runnable over) {
+    private void pumpOutput(Runnable onExit) {
         try {
-            screen.readAll(output::append);
+            pty.readAll(output::append);
             process.waitFor();
         } catch (IOException broken) {
             LOG.log(Level.WARNING, () -> "terminal failed reason=" + broken.getMessage());
@@ -82,17 +82,17 @@ public final class Terminal implements Closeable {
         } finally {
             process.destroyForcibly();
             output.finish();
-            over.run();
+            onExit.run();
         }
     }
 
     /// Closes the descriptor as its last user. Otherwise its number might already belong to another file.
     private void pumpInput() {
-        try (screen) {
+        try (pty) {
             while (process.isAlive()) {
-                byte[] next = typed.poll(1, TimeUnit.SECONDS);
+                byte[] next = inputQueue.poll(1, TimeUnit.SECONDS);
                 if (next != null) {
-                    screen.write(next);
+                    pty.write(next);
                 }
             }
             process.waitFor();
@@ -126,15 +126,15 @@ public final class Terminal implements Closeable {
 
     private void onBrowserMessage(WebSocket.Message message, Viewer viewer) throws IOException, InterruptedException {
         switch (message) {
-            case WebSocket.Message.Binary(byte[] bytes) -> typed.put(bytes);
+            case WebSocket.Message.Binary(byte[] bytes) -> inputQueue.put(bytes);
             case WebSocket.Message.Text(String text) -> {
-                JsonObject told = JsonObject.of(Json.read(text.getBytes(StandardCharsets.UTF_8)));
-                if (told.has("seen")) {
-                    viewer.onAcknowledged(told.number("seen"));
+                JsonObject control = JsonObject.of(Json.read(text.getBytes(StandardCharsets.UTF_8)));
+                if (control.has("seen")) {
+                    viewer.onAcknowledged(control.number("seen"));
                 }
-                if (told.has("columns") && process.isAlive()) {
-                    var size = new Size((int) told.number("columns"), (int) told.number("rows"));
-                    screen.resize(size.columns(), size.rows());
+                if (control.has("columns") && process.isAlive()) {
+                    var size = new Size((int) control.number("columns"), (int) control.number("rows"));
+                    pty.resize(size.columns(), size.rows());
                 }
             }
         }
@@ -156,7 +156,7 @@ public final class Terminal implements Closeable {
     /// A closed laptop does not end its connection.
     private static void keepAlive(WebSocket socket) {
         try {
-            while (socket.silentNanos() < TIMEOUT.toNanos()) {
+            while (socket.silentNanos() < SILENCE_TIMEOUT.toNanos()) {
                 Thread.sleep(PING_INTERVAL);
                 socket.ping();
             }

@@ -15,8 +15,8 @@ final class Viewer {
 
     private final ScrollbackBuffer output;
     private final WebSocket socket;
-    private long seen;
-    private boolean gone;
+    private long acknowledgedBytes;
+    private boolean isDisconnected;
 
     Viewer(ScrollbackBuffer output, WebSocket socket) {
         this.output = output;
@@ -26,14 +26,14 @@ final class Viewer {
     /// The browser has shown this number of bytes since it connected.
     void onAcknowledged(long bytes) {
         synchronized (output) {
-            seen = bytes;
+            acknowledgedBytes = bytes;
             output.notifyAll();
         }
     }
 
     void onDisconnected() {
         synchronized (output) {
-            gone = true;
+            isDisconnected = true;
             output.notifyAll();
         }
     }
@@ -43,15 +43,15 @@ final class Viewer {
     /// @return whether it sent everything
     boolean stream() throws IOException {
         byte[] chunk = new byte[CHUNK_BYTES];
-        long place = output.replayPosition();
+        long position = output.replayPosition();
         long sent = 0;
         while (true) {
             int count;
             boolean isBehind;
             synchronized (output) {
-                isBehind = place < output.oldestPosition() && sendableBytes(sent) > 0;
-                count = isBehind || sendableBytes(sent) == 0 ? 0 : output.read(place, chunk, sendableBytes(sent));
-                if (gone) {
+                isBehind = position < output.oldestPosition() && sendableBytes(sent) > 0;
+                count = isBehind || sendableBytes(sent) == 0 ? 0 : output.read(position, chunk, sendableBytes(sent));
+                if (isDisconnected) {
                     return false;
                 }
                 if (count == 0 && !isBehind) {
@@ -63,19 +63,19 @@ final class Viewer {
             }
             if (isBehind) {
                 socket.send("{\"reset\":true}");
-                place = output.replayPosition();
+                position = output.replayPosition();
             } else if (count < 0) {
                 return true;
             } else {
                 socket.send(chunk, 0, count);
-                place += count;
+                position += count;
                 sent += count;
             }
         }
     }
 
     private int sendableBytes(long sent) {
-        return (int) Math.max(0, Math.min(CHUNK_BYTES, WINDOW_BYTES - (sent - seen)));
+        return (int) Math.max(0, Math.min(CHUNK_BYTES, WINDOW_BYTES - (sent - acknowledgedBytes)));
     }
 
     private boolean awaitChange() {

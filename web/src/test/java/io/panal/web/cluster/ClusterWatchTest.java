@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Timeout(30)
 class ClusterWatchTest {
     private final List<DaemonAddress> managers = new CopyOnWriteArrayList<>();
-    private final BlockingQueue<ObjectNode> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<ObjectNode> messages = new LinkedBlockingQueue<>();
     private FakeEngine engine;
     private ClusterWatch watch;
 
@@ -45,7 +45,7 @@ class ClusterWatchTest {
     /// Waits for a message with this field, and discards the ones before it.
     private JsonNode awaitMessage(String key, Predicate<JsonNode> matches) throws InterruptedException {
         while (true) {
-            JsonNode value = told.take().path(key);
+            JsonNode value = messages.take().path(key);
             if (!value.isMissingNode() && matches.test(value)) {
                 return value;
             }
@@ -54,7 +54,7 @@ class ClusterWatchTest {
 
     @Test
     void aSubscriberGetsASnapshotTheHistoryAndThenChanges() throws Exception {
-        Runnable _ = watch.subscribe(told::add);
+        Runnable _ = watch.subscribe(messages::add);
 
         JsonNode picture = awaitMessage("picture", _ -> true);
         assertThat(picture.path("reachable").asBoolean()).isTrue();
@@ -74,7 +74,7 @@ class ClusterWatchTest {
 
     @Test
     void anotherManagerIsAskedWhenTheFirstIsGone() throws Exception {
-        Runnable _ = watch.subscribe(told::add);
+        Runnable _ = watch.subscribe(messages::add);
         awaitMessage("picture", _ -> true);
         try (var other = new FakeEngine()) {
             other.set("nodes", List.of(node("a", "down", false), node("b", "ready", true)));
@@ -94,14 +94,14 @@ class ClusterWatchTest {
     /// If an engine has events for tasks, the watch does not poll it.
     @Test
     void onlyTheServiceThatAnEventNamesIsRead() throws Exception {
-        Runnable _ = watch.subscribe(told::add);
+        Runnable _ = watch.subscribe(messages::add);
         awaitMessage("picture", _ -> true);
         engine.set("tasks", List.of(task("1", 1, "a", "running")));
         engine.emitEvent("task", "web");
         awaitMessage("changes", changes -> changes.path("gone").has("tasks"));
         engine.set("nodes", List.of(node("a", "ready", false), node("b", "ready", true)));
         awaitMessage("event", event -> event.path("kind").asString().equals("leader"));
-        engine.asked.clear();
+        engine.listRequests.clear();
 
         engine.set("services", List.of(service("web", 2), service("db", 1)));
         engine.emitEvent("service", "db");
@@ -114,15 +114,15 @@ class ClusterWatchTest {
 
         assertThat(awaitMessage("changes", changes -> changes.has("gone")).path("gone").toString())
                 .isEqualTo("{\"services\":[\"id-web\"]}");
-        assertThat(engine.asked).doesNotContain("nodes", "services", "tasks", "networks");
+        assertThat(engine.listRequests).doesNotContain("nodes", "services", "tasks", "networks");
     }
 
     @Test
     void slowResponsesStillGiveASnapshotWithItsAge() throws Exception {
         engine.delay = Duration.ofMillis(1200);
-        Runnable _ = watch.subscribe(told::add);
+        Runnable _ = watch.subscribe(messages::add);
 
-        JsonNode fresh = awaitMessage("fresh", each -> each.hasNonNull("age"));
+        JsonNode fresh = awaitMessage("fresh", freshness -> freshness.hasNonNull("age"));
         JsonNode picture = awaitMessage("picture", _ -> true);
 
         assertThat(fresh.path("age").asLong()).isGreaterThanOrEqualTo(1200);
@@ -133,7 +133,7 @@ class ClusterWatchTest {
 
     @Test
     void theSnapshotAgesWhileAManagerHangsUntilAnotherResponds() throws Exception {
-        Runnable _ = watch.subscribe(told::add);
+        Runnable _ = watch.subscribe(messages::add);
         awaitMessage("picture", _ -> true);
         engine.delay = Duration.ofHours(1);
 

@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 /// An Engine API over HTTP with the test's lists.
 public final class FakeEngine implements Closeable {
     public final Map<String, List<Map<String, Object>>> lists = new ConcurrentHashMap<>();
-    final List<String> asked = new CopyOnWriteArrayList<>();
+    final List<String> listRequests = new CopyOnWriteArrayList<>();
     /// How long each list takes.
     volatile Duration delay = Duration.ZERO;
 
@@ -60,7 +60,7 @@ public final class FakeEngine implements Closeable {
 
     private void list(Call call, String list) throws IOException {
         String filters = call.query().text("filters");
-        asked.add(list + filters);
+        listRequests.add(list + filters);
         JsonObject desired = filters.isEmpty()
                 ? JsonObject.empty()
                 : JsonObject.of(Json.read(filters.getBytes(StandardCharsets.UTF_8)));

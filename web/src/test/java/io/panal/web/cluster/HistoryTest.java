@@ -33,11 +33,11 @@ class HistoryTest {
             last = next;
         }
 
-        JsonNode told = history.json();
+        JsonNode json = history.json();
 
-        assertThat(told.path("events")).isEmpty();
-        assertThat(told.path("pictures")).hasSize(12);
-        JsonNode first = told.path("pictures").get(0);
+        assertThat(json.path("events")).isEmpty();
+        assertThat(json.path("pictures")).hasSize(12);
+        JsonNode first = json.path("pictures").get(0);
         assertThat(first.path("at").asString()).isEqualTo("2026-01-01T00:19:00Z");
         assertThat(first.path("tasks").get(0).path("node").asString()).isEqualTo("id-node19");
     }

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RefreshScheduleTest {
-    private static final ListQuery BEAT = new ListQuery.ManagerNodes();
+    private static final ListQuery HEARTBEAT_QUERY = new ListQuery.ManagerNodes();
 
     private final RefreshSchedule plan = new RefreshSchedule();
 
@@ -20,9 +20,9 @@ class RefreshScheduleTest {
         return plan.takeDueRequests(now, true, service -> !service.equals("removed"));
     }
 
-    private List<ListQuery> completeDueQueries(Duration asked, Duration answered) {
-        List<ListQuery> questions = startDueQueries(asked);
-        questions.forEach(question -> plan.onResponse(question, answered));
+    private List<ListQuery> completeDueQueries(Duration requestedAt, Duration respondedAt) {
+        List<ListQuery> questions = startDueQueries(requestedAt);
+        questions.forEach(question -> plan.onResponse(question, respondedAt));
         return questions;
     }
 
@@ -30,7 +30,7 @@ class RefreshScheduleTest {
     void panalIsQueriedOnlyForManagersAndForObjectsNamedInEvents() {
         plan.onEventStreamOpened(true, Duration.ZERO);
         assertThat(completeDueQueries(Duration.ZERO, ofMillis(10))).hasSize(4);
-        assertThat(completeDueQueries(ofSeconds(30), ofSeconds(30))).containsExactly(BEAT);
+        assertThat(completeDueQueries(ofSeconds(30), ofSeconds(30))).containsExactly(HEARTBEAT_QUERY);
 
         plan.onEvent(TASKS, "web", ofMillis(30_500));
         plan.onEvent(TASKS, "removed", ofMillis(30_500));
@@ -48,7 +48,7 @@ class RefreshScheduleTest {
         plan.onCrashLoopEvent("web", ofMillis(500));
 
         assertThat(startDueQueries(ofMillis(1900))).isEmpty();
-        assertThat(startDueQueries(ofSeconds(2))).containsExactly(BEAT, new ListQuery.OfServices(TASKS, Set.of("web")));
+        assertThat(startDueQueries(ofSeconds(2))).containsExactly(HEARTBEAT_QUERY, new ListQuery.OfServices(TASKS, Set.of("web")));
     }
 
     @Test
@@ -78,7 +78,7 @@ class RefreshScheduleTest {
         plan.onEvent(TASKS, "web", ofMillis(500));
         assertThat(startDueQueries(ofMillis(500))).hasSize(1);
 
-        assertThat(completeDueQueries(ofSeconds(9), ofSeconds(9))).containsExactly(BEAT);
+        assertThat(completeDueQueries(ofSeconds(9), ofSeconds(9))).containsExactly(HEARTBEAT_QUERY);
 
         assertThat(plan.upToDateAsOf()).isEqualTo(ofMillis(500));
     }

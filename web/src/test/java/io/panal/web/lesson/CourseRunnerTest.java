@@ -17,7 +17,7 @@ class CourseRunnerTest {
 
     /// Two machines that record their commands and give the test's answers.
     private static final class RecordingShell implements MachineShell {
-        private final List<String> asked = new ArrayList<>();
+        private final List<String> commands = new ArrayList<>();
         private int status;
         private String output = "";
 
@@ -28,13 +28,13 @@ class CourseRunnerTest {
 
         @Override
         public ScriptResult run(String machine, String script) {
-            asked.add(machine + ": " + script.strip());
+            commands.add(machine + ": " + script.strip());
             return new ScriptResult(status, output);
         }
 
         @Override
-        public void injectOrRepairFault(String machine, String kind, boolean isMended) {
-            asked.add("%s %s %s".formatted(isMended ? "mend" : "fault", kind, machine));
+        public void injectOrRepairFault(String machine, String kind, boolean isRepair) {
+            commands.add("%s %s %s".formatted(isRepair ? "mend" : "fault", kind, machine));
         }
     }
 
@@ -62,7 +62,7 @@ class CourseRunnerTest {
                 #panal: mend kill two
                 """), machines).solve(0);
 
-        assertThat(machines.asked)
+        assertThat(machines.commands)
                 .containsExactly("one: token -q", "two: join TOKEN", "fault kill two", "mend kill two");
     }
 

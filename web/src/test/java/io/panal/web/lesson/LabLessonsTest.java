@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LabLessonsTest {
     private static final Pattern CODE = Pattern.compile("```(?s:.*?)```\\{\\{.*?}}|\\{\\{fault.*?}}|\\{\\{mend.*?}}");
     /// Blocks of code, and code in a line.
-    private static final Pattern TYPED = Pattern.compile("```\\w*\\n((?s:.*?))```|`([^`\\n]+)`");
+    private static final Pattern MARKDOWN_CODE = Pattern.compile("```\\w*\\n((?s:.*?))```|`([^`\\n]+)`");
 
     private static List<LessonCourse> lessons() throws IOException {
         List<CatalogEntry> all = new Courses(List.of(Path.of("..", "examples", "lessons"))).all();
@@ -60,7 +60,7 @@ class LabLessonsTest {
                 .flatMap(lesson -> lesson.steps().stream())
                 .flatMap(step -> Stream.concat(Stream.of(step.text()), step.hint().stream()))
                 .flatMap(text -> text.byLanguage().values().stream())
-                .flatMap(text -> TYPED.matcher(text).results())
+                .flatMap(text -> MARKDOWN_CODE.matcher(text).results())
                 .map(found -> found.group(found.group(1) == null ? 2 : 1))
                 .flatMap(String::lines)
                 .toList();

@@ -113,10 +113,10 @@ class ClassTest {
 
     @Test
     void theKeyOfATeachersSessionCreatesNoOthers() throws Exception {
-        String shown = sendRequest("teacher", "POST", "/api/sessions", "").path();
+        String sessionPath = sendRequest("teacher", "POST", "/api/sessions", "").path();
 
-        assertThat(sendRequest("", "POST", shown + "/clone", "").status()).isEqualTo(401);
-        assertThat(sendRequest("student", "POST", shown + "/clone", "").status()).isEqualTo(400);
+        assertThat(sendRequest("", "POST", sessionPath + "/clone", "").status()).isEqualTo(401);
+        assertThat(sendRequest("student", "POST", sessionPath + "/clone", "").status()).isEqualTo(400);
     }
 
     @Test

@@ -101,9 +101,9 @@ class DashboardServerTest {
 
     @ParameterizedTest
     @CsvSource({"true, owner", "false, reader"})
-    void aReadOnlyUserChangesNothingAndSeesNoSpec(boolean readOnly, String shown) throws Exception {
+    void aReadOnlyUserChangesNothingAndSeesNoSpec(boolean readOnly, String bearerToken) throws Exception {
         startServer(readOnly);
-        token = shown;
+        token = bearerToken;
 
         assertThat(sendRequest("GET", "/api/cluster/engine/services/web/logs").body()).startsWith("GET /services/web/logs");
         for (String query : List.of("details=1", "stdout=1&%64etails=1", "tail=1;details=1")) {

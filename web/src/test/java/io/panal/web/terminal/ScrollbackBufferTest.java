@@ -16,9 +16,9 @@ class ScrollbackBufferTest {
         output.append(bytes, bytes.length);
     }
 
-    private String read(long place) {
+    private String read(long position) {
         byte[] target = new byte[2 * MEGABYTE];
-        int count = output.read(place, target, target.length);
+        int count = output.read(position, target, target.length);
         return new String(target, 0, Math.max(count, 0), StandardCharsets.UTF_8);
     }
 

@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Test;
 
 /// Uses a real shell, a real terminal and a real websocket.
 class TerminalTest {
-    private final CountDownLatch over = new CountDownLatch(1);
+    private final CountDownLatch shellExited = new CountDownLatch(1);
     private Terminal terminal;
     private HttpServer server;
     private URI address;
 
     @BeforeEach
     void start() throws IOException {
-        terminal = Terminal.start(List.of("/bin/sh"), new Terminal.Size(80, 24), over::countDown);
+        terminal = Terminal.start(List.of("/bin/sh"), new Terminal.Size(80, 24), shellExited::countDown);
         server = new HttpServer(
                 exchange -> terminal.serve(WebSocket.accept(exchange)), ClientLimits.standard(), Map.of());
         int port = server.listenTcp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -132,7 +132,7 @@ class TerminalTest {
                 socket,
                 "head -c 3000000 /dev/zero | tr '\\0' y; touch /tmp/panal-terminal-$$; rm /tmp/panal-terminal-$$; exit 7\n");
 
-        assertThat(over.await(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(shellExited.await(30, TimeUnit.SECONDS)).isTrue();
         assertThat(idle.bytes()).isLessThanOrEqualTo(1 << 18);
     }
 
@@ -160,7 +160,7 @@ class TerminalTest {
         var browser = new Browser();
         java.net.http.WebSocket socket = open(browser);
         type(socket, "stty raw; seq 10000000 15555555; exit 7\n");
-        assertThat(over.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(shellExited.await(60, TimeUnit.SECONDS)).isTrue();
 
         socket.sendText("{\"seen\":%d}".formatted(1L << 30), true).join();
 

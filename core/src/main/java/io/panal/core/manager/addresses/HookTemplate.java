@@ -16,10 +16,10 @@ import java.util.stream.Stream;
 public record HookTemplate(String text) {
     private static final int CHARACTERS_MAX = 8192;
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{ *(\\.[^{} ]*) *}}");
-    private static final Pattern REQUEST = Pattern.compile("(?:(GET|POST|PUT|PATCH|DELETE) +)?(https?://\\S+)");
+    private static final Pattern REQUEST_LINE = Pattern.compile("(?:(GET|POST|PUT|PATCH|DELETE) +)?(https?://\\S+)");
     private static final Pattern HEADER = Pattern.compile("[A-Za-z0-9_-]+:.*");
-    private static final Pattern WORD = Pattern.compile("[\\w.:/@=+-]{1,255}");
-    private static final String LABEL = ".Node.Labels.";
+    private static final Pattern VALID_VALUE = Pattern.compile("[\\w.:/@=+-]{1,255}");
+    private static final String LABEL_PREFIX = ".Node.Labels.";
 
     public static HookTemplate of(Secret secret) {
         byte[] content = Base64.getMimeDecoder().decode(secret.spec().data());
@@ -46,7 +46,7 @@ public record HookTemplate(String text) {
     /// Whether the node has one word for each placeholder.
     boolean canExpandFor(Node node, String address) {
         return placeholderNames().allMatch(
-                        name -> WORD.matcher(resolvePlaceholder(name, node, address)).matches());
+                        name -> VALID_VALUE.matcher(resolvePlaceholder(name, node, address)).matches());
     }
 
     Optional<AddressOrder.Hook> expand(Node node, String address) {
@@ -64,7 +64,7 @@ public record HookTemplate(String text) {
             case ".Address" -> address;
             case ".Node.ID" -> node.id().value();
             case ".Node.Hostname" -> node.hostname();
-            case String label -> node.spec().labels().getOrDefault(label.substring(LABEL.length()), "");
+            case String label -> node.spec().labels().getOrDefault(label.substring(LABEL_PREFIX.length()), "");
         };
     }
 
@@ -72,7 +72,7 @@ public record HookTemplate(String text) {
         String[] parts = request.split("\n\n", 2);
         List<String> head = List.of(parts[0].split("\n", -1));
         List<String> headers = head.subList(1, head.size());
-        Matcher first = REQUEST.matcher(head.getFirst().strip());
+        Matcher first = REQUEST_LINE.matcher(head.getFirst().strip());
         if (!first.matches() || !headers.stream().allMatch(HEADER.asMatchPredicate())) {
             return Optional.empty();
         }

@@ -24,9 +24,9 @@ final class AddressAllocator {
     /// @param pool the part of the subnet from which addresses are allocated
     /// @param reserved addresses in the pool that are never allocated
     private record AddressRange(Id<Network> network, Subnet subnet, Subnet pool, NavigableSet<Long> reserved) {
-        static AddressRange of(Id<Network> network, Subnet subnet, Subnet asked) {
-            boolean isPart = subnet.contains(asked.base()) && asked.bits() >= subnet.bits();
-            return new AddressRange(network, subnet, isPart ? asked : subnet, new TreeSet<>());
+        static AddressRange of(Id<Network> network, Subnet subnet, Subnet requestedPool) {
+            boolean isPart = subnet.contains(requestedPool.base()) && requestedPool.bits() >= subnet.bits();
+            return new AddressRange(network, subnet, isPart ? requestedPool : subnet, new TreeSet<>());
         }
 
         void reserve(long address) {
@@ -81,38 +81,38 @@ final class AddressAllocator {
         static AddressSpace of(Id<Network> network, List<Network.Subnet> subnets) {
             List<AddressRange> ranges = subnets.stream()
                     .flatMap(
-                            given -> Subnet.parse(given.subnet()).stream().map(subnet -> createRange(network, given, subnet)))
+                            config -> Subnet.parse(config.subnet()).stream().map(subnet -> createRange(network, config, subnet)))
                     .toList();
             List<Ipv6Subnet> ipv6 = subnets.stream()
-                    .flatMap(given -> Ipv6Subnet.parse(given.subnet()).stream())
+                    .flatMap(config -> Ipv6Subnet.parse(config.subnet()).stream())
                     .toList();
-            for (Network.Subnet given : subnets) {
-                for (Ipv6Subnet wide : ipv6) {
-                    reservedAddresses(given)
-                            .flatMap(text -> wide.ipv4Of(text).stream())
+            for (Network.Subnet config : subnets) {
+                for (Ipv6Subnet ipv6Subnet : ipv6) {
+                    reservedAddresses(config)
+                            .flatMap(text -> ipv6Subnet.ipv4Of(text).stream())
                             .forEach(number -> ranges.forEach(range -> range.reserve(number)));
                 }
             }
             return new AddressSpace(ranges, ipv6);
         }
 
-        private static AddressRange createRange(Id<Network> network, Network.Subnet given, Subnet subnet) {
+        private static AddressRange createRange(Id<Network> network, Network.Subnet config, Subnet subnet) {
             AddressRange range =
-                    AddressRange.of(network, subnet, Subnet.parse(given.ipRange()).orElse(subnet));
+                    AddressRange.of(network, subnet, Subnet.parse(config.ipRange()).orElse(subnet));
             range.reserve(subnet.base());
             range.reserve(subnet.base() + subnet.size() - 1);
-            reservedAddresses(given).flatMap(text -> Subnet.parseAddress(text).stream()).forEach(range::reserve);
+            reservedAddresses(config).flatMap(text -> Subnet.parseAddress(text).stream()).forEach(range::reserve);
             return range;
         }
 
-        private static Stream<String> reservedAddresses(Network.Subnet given) {
-            return Stream.concat(Stream.of(given.gateway()), given.auxiliaryAddresses().values().stream());
+        private static Stream<String> reservedAddresses(Network.Subnet config) {
+            return Stream.concat(Stream.of(config.gateway()), config.auxiliaryAddresses().values().stream());
         }
 
-        List<String> withIpv6(String given) {
-            List<String> all = new ArrayList<>(List.of(given));
-            for (Ipv6Subnet wide : ipv6) {
-                Subnet.parseAddress(given).ifPresent(number -> all.add(wide.addressOf(number) + "/" + wide.bits()));
+        List<String> withIpv6(String ipv4Address) {
+            List<String> all = new ArrayList<>(List.of(ipv4Address));
+            for (Ipv6Subnet ipv6Subnet : ipv6) {
+                Subnet.parseAddress(ipv4Address).ifPresent(number -> all.add(ipv6Subnet.addressOf(number) + "/" + ipv6Subnet.bits()));
             }
             return all;
         }
@@ -130,7 +130,7 @@ final class AddressAllocator {
         Optional<Network.Allocation> allocation =
                 turn.view().networks().find(id).flatMap(Network::allocation);
         return allocation
-                .map(given -> spaces.computeIfAbsent(id, _ -> AddressSpace.of(id, given.subnets())))
+                .map(allocated -> spaces.computeIfAbsent(id, _ -> AddressSpace.of(id, allocated.subnets())))
                 .orElse(AddressSpace.NONE);
     }
 
@@ -159,9 +159,9 @@ final class AddressAllocator {
     /// Returns the requested IPv4 address and its IPv6 address, like [#allocateDualStack].
     ///
     /// @return empty if the address is in use or cannot be allocated in this network
-    Optional<List<String>> allocateRequested(Id<Network> network, String asked) {
+    Optional<List<String>> allocateRequested(Id<Network> network, String requestedAddress) {
         AddressSpace space = addressSpaceOf(network);
-        return Subnet.parseAddress(asked)
+        return Subnet.parseAddress(requestedAddress)
                 .flatMap(number -> space.ranges().stream()
                         .filter(range -> range.isFree(number, leases()))
                         .findFirst()

@@ -27,7 +27,7 @@ public final class Allocator {
 
     private final Turn turn;
     private final AddressAllocator addresses;
-    private int endowed;
+    private int endpointUpdateCount;
 
     public Allocator(Turn turn) {
         this.turn = turn;
@@ -59,12 +59,12 @@ public final class Allocator {
     public Plan allocateService(Id<Service> id) {
         Plan.Builder plan = turn.newPlan();
         turn.view().services().find(id).ifPresent(service -> {
-            Service.Endpoint given = allocateEndpoint(service, plan);
-            if (given.equals(service.endpoint())) {
+            Service.Endpoint endpoint = allocateEndpoint(service, plan);
+            if (endpoint.equals(service.endpoint())) {
                 return;
             }
-            if (endowed++ < turn.limits().batchChanges()) {
-                plan.put(service.withEndpoint(given));
+            if (endpointUpdateCount++ < turn.limits().batchChanges()) {
+                plan.put(service.withEndpoint(endpoint));
             } else {
                 plan.recheckAt(turn.now());
             }
@@ -113,8 +113,8 @@ public final class Allocator {
     }
 
     /// Whether a task that has found no address would find one now, or be refused for another reason.
-    public boolean wouldRetryDiffer(Task refused) {
-        return hasNewAllocationResult(allocateAttachments(refused, turn.view()), refused);
+    public boolean wouldRetryDiffer(Task task) {
+        return hasNewAllocationResult(allocateAttachments(task, turn.view()), task);
     }
 
     private static boolean hasNewAllocationResult(Task next, Task previous) {
@@ -138,11 +138,11 @@ public final class Allocator {
                 .filter(spec -> ContainerSpec.disablesIpv6(spec.sysctls()))
                 .isPresent();
         List<SlotAddress> reserved = SlotAddresses.findFor(task, view);
-        List<Task.Attachment> given = new ArrayList<>();
+        List<Task.Attachment> attachments = new ArrayList<>();
         for (Id<Network> id : Attachments.desiredBy(service.get(), view)) {
             Network network = view.networks().require(id);
             if (network.isNodeLocal()) {
-                given.add(new Task.Attachment(id, List.of(), List.of()));
+                attachments.add(new Task.Attachment(id, List.of(), List.of()));
                 continue;
             }
             Optional<List<String>> leased = reserved.stream()
@@ -156,16 +156,16 @@ public final class Allocator {
             List<String> aliases = Attachments.aliases(service.get().spec(), network);
             boolean forRoutes = network.spec().ingress()
                     && service.get().spec().ingressPorts().isEmpty();
-            given.add(new Task.Attachment(id, usableAddresses(leased.get(), disablesIpv6), aliases, forRoutes));
+            attachments.add(new Task.Attachment(id, usableAddresses(leased.get(), disablesIpv6), aliases, forRoutes));
         }
-        return task.withAllocation(given, turn.now());
+        return task.withAllocation(attachments, turn.now());
     }
 
     /// The addresses that a container gets of those that are its own.
     ///
-    /// @param given IPv4 first
-    public static List<String> usableAddresses(List<String> given, boolean disablesIpv6) {
-        return disablesIpv6 ? List.of(given.getFirst()) : given;
+    /// @param allocated IPv4 first
+    public static List<String> usableAddresses(List<String> allocated, boolean disablesIpv6) {
+        return disablesIpv6 ? List.of(allocated.getFirst()) : allocated;
     }
 
     /// The message that a network has no free address, with numbers.
@@ -178,10 +178,10 @@ public final class Allocator {
 
     /// Allocates addresses to a container that belongs to no service.
     ///
-    /// @param asked the requested address; empty for any
+    /// @param requestedAddress the requested address; empty for any
     /// @return empty if the requested address, or every address, is in use
-    public Optional<List<String>> allocateGuest(Network network, String asked) {
-        return asked.isEmpty() ? addresses.allocateDualStack(network.id()) : addresses.allocateRequested(network.id(), asked);
+    public Optional<List<String>> allocateGuest(Network network, String requestedAddress) {
+        return requestedAddress.isEmpty() ? addresses.allocateDualStack(network.id()) : addresses.allocateRequested(network.id(), requestedAddress);
     }
 
     /// Allocates the nodes' own addresses. Nodes only need one in the ingress network, for connections to published
@@ -212,7 +212,7 @@ public final class Allocator {
     }
 
     private void attachToIngress(Node node, Optional<Id<Network>> ingress) {
-        List<Task.Attachment> given = ingress.stream()
+        List<Task.Attachment> attachments = ingress.stream()
                 .flatMap(id -> node.attachments().stream()
                         .filter(attachment -> attachment.network().equals(id))
                         .findFirst()
@@ -220,8 +220,8 @@ public final class Allocator {
                                 addresses.allocate(id).map(address -> new Task.Attachment(id, List.of(address), List.of())))
                         .stream())
                 .toList();
-        if (!given.equals(node.attachments())) {
-            turn.put(node.withAttachments(given));
+        if (!attachments.equals(node.attachments())) {
+            turn.put(node.withAttachments(attachments));
         }
     }
 }

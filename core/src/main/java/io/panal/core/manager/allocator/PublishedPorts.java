@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /// Chooses published ports for services that leave them open, from 30000 upwards.
 public final class PublishedPorts {
-    private static final int FIRST = 30000;
-    private static final int LAST = 32767;
+    private static final int DYNAMIC_PORT_MIN = 30000;
+    private static final int DYNAMIC_PORT_MAX = 32767;
 
     private PublishedPorts() {}
 
@@ -42,14 +42,14 @@ public final class PublishedPorts {
     }
 
     /// Whether the service's spec itself requests this port number.
-    private static boolean isExplicitlyRequested(Service service, PortConfig given) {
+    private static boolean isExplicitlyRequested(Service service, PortConfig allocated) {
         return service.spec().ports().stream()
-                .anyMatch(port -> port.publishedPort() == given.publishedPort() && port.protocol() == given.protocol());
+                .anyMatch(port -> port.publishedPort() == allocated.publishedPort() && port.protocol() == allocated.protocol());
     }
 
     /// @return 0 if all ports are in use; the service then shows no port and cannot be reached through one
     private static int findFreePort(View view, Protocol protocol, List<PortConfig> used) {
-        for (int port = FIRST; port <= LAST; port++) {
+        for (int port = DYNAMIC_PORT_MIN; port <= DYNAMIC_PORT_MAX; port++) {
             int candidate = port;
             boolean isUsed =
                     used.stream().anyMatch(taken -> taken.protocol() == protocol && taken.publishedPort() == candidate);

@@ -9,15 +9,15 @@ import java.util.Optional;
 /// @param base its first address as a number
 /// @param bits prefix length, 0 to 32
 public record Subnet(long base, int bits) {
-    private static final int LOOPBACK = 127;
-    private static final int MULTICAST = 224;
+    private static final int LOOPBACK_OCTET = 127;
+    private static final int FIRST_MULTICAST_OCTET = 224;
 
     /// @return empty if the text is not a subnet; an address without prefix length is a subnet with one address
     public static Optional<Subnet> parse(String text) {
         int slash = text.indexOf('/');
         int bits = slash < 0 ? 32 : Ipv4Addresses.parseDecimal(text.substring(slash + 1), 2, 32);
         long number = Ipv4Addresses.parse(text);
-        return bits == Ipv4Addresses.NOTHING || number == Ipv4Addresses.NOTHING
+        return bits == Ipv4Addresses.INVALID || number == Ipv4Addresses.INVALID
                 ? Optional.empty()
                 : Optional.of(new Subnet(number & mask(bits), bits));
     }
@@ -25,13 +25,13 @@ public record Subnet(long base, int bits) {
     /// Whether interfaces can have its addresses. The subnet must be within a /8.
     public boolean isUnicast() {
         long first = base >> 24;
-        return first != 0 && first != LOOPBACK && first < MULTICAST;
+        return first != 0 && first != LOOPBACK_OCTET && first < FIRST_MULTICAST_OCTET;
     }
 
     /// Converts an address to a number; ignores its prefix length.
     public static Optional<Long> parseAddress(String text) {
         long number = Ipv4Addresses.parse(text);
-        return number == Ipv4Addresses.NOTHING ? Optional.empty() : Optional.of(number);
+        return number == Ipv4Addresses.INVALID ? Optional.empty() : Optional.of(number);
     }
 
     private static long mask(int bits) {

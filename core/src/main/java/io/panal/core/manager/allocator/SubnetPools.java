@@ -19,41 +19,41 @@ public final class SubnetPools {
     public static final String VXLAN_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
 
     private static final int FIRST_VXLAN_ID = 4096;
-    private static final int DEFAULT_BITS = 24;
-    private static final int PRIVATE_BITS = 64;
-    private static final long PRIVATE = 0xFD00_0000_0000_0000L;
+    private static final int DEFAULT_PREFIX_LENGTH = 24;
+    private static final int ULA_PREFIX_LENGTH = 64;
+    private static final long ULA_PREFIX = 0xFD00_0000_0000_0000L;
 
     private SubnetPools() {}
 
     /// @return empty if no subnet or VXLAN id is free
     static Optional<Allocation> allocate(Network network, View view) {
         int vxlanId = chooseVxlanId(network, view);
-        List<Network.Subnet> asked = network.spec().ipam().map(Network.Ipam::config).orElse(List.of()).stream()
+        List<Network.Subnet> requestedSubnets = network.spec().ipam().map(Network.Ipam::config).orElse(List.of()).stream()
                 .filter(subnet -> !subnet.subnet().isEmpty())
                 .toList();
-        List<Network.Subnet> ipv4 = asked.stream()
+        List<Network.Subnet> ipv4 = requestedSubnets.stream()
                 .filter(subnet -> Subnet.parse(subnet.subnet()).isPresent())
                 .map(SubnetPools::withGateway)
                 .toList();
-        List<Network.Subnet> given = new ArrayList<>(ipv4);
+        List<Network.Subnet> subnets = new ArrayList<>(ipv4);
         if (ipv4.isEmpty()) {
             findFreeSubnet(view, defaultPrefixLength(view))
                     .map(subnet -> withGateway(Network.Subnet.of(subnet.toString(), "", "")))
-                    .ifPresent(given::add);
+                    .ifPresent(subnets::add);
         }
-        if (given.isEmpty()) {
+        if (subnets.isEmpty()) {
             return Optional.empty();
         }
         if (network.spec().enableIpv6()) {
-            List<Network.Subnet> ipv6 = asked.stream()
+            List<Network.Subnet> ipv6 = requestedSubnets.stream()
                     .filter(subnet -> Ipv6Subnet.parse(subnet.subnet()).isPresent())
                     .toList();
-            given.addAll(
+            subnets.addAll(
                     ipv6.isEmpty()
                             ? List.of(Network.Subnet.of(generateUlaSubnet(vxlanId, view).toString(), "", ""))
                             : ipv6);
         }
-        return Optional.of(new Allocation(vxlanId, given));
+        return Optional.of(new Allocation(vxlanId, subnets));
     }
 
     /// Whether a network gets another subnet when it is full: the ingress network, in which each node needs
@@ -62,40 +62,40 @@ public final class SubnetPools {
         return network.spec().ingress()
                 && !network.departing()
                 && network.spec().ipam().map(Network.Ipam::config).orElse(List.of()).stream()
-                        .noneMatch(given -> Subnet.parse(given.subnet()).isPresent());
+                        .noneMatch(config -> Subnet.parse(config.subnet()).isPresent());
     }
 
     /// The network with twice its addresses, or with one more subnet of the usual size if the pools have no more.
     static Optional<Network> grow(Network network, View view) {
-        return network.allocation().flatMap(known -> {
-            long size = parseIpv4Subnets(known.subnets().stream().map(Network.Subnet::subnet)).stream()
+        return network.allocation().flatMap(allocation -> {
+            long size = parseIpv4Subnets(allocation.subnets().stream().map(Network.Subnet::subnet)).stream()
                     .mapToLong(Subnet::size)
                     .sum();
             return findFreeSubnet(view, Integer.SIZE - Long.numberOfTrailingZeros(Long.highestOneBit(size)))
                     .or(() -> findFreeSubnet(view, defaultPrefixLength(view)))
-                    .map(more -> withGateway(Network.Subnet.of(more.toString(), "", "")))
-                    .map(more -> network.withAllocation(new Allocation(
-                            known.vxlanId(),
-                            Stream.concat(known.subnets().stream(), Stream.of(more))
+                    .map(addedSubnet -> withGateway(Network.Subnet.of(addedSubnet.toString(), "", "")))
+                    .map(addedSubnet -> network.withAllocation(new Allocation(
+                            allocation.vxlanId(),
+                            Stream.concat(allocation.subnets().stream(), Stream.of(addedSubnet))
                                     .toList())));
         });
     }
 
     /// Chooses the first usable address as gateway, like Docker.
-    private static Network.Subnet withGateway(Network.Subnet asked) {
-        Optional<Subnet> whole = Subnet.parse(asked.subnet());
-        if (!asked.gateway().isEmpty() || whole.isEmpty()) {
-            return asked;
+    private static Network.Subnet withGateway(Network.Subnet config) {
+        Optional<Subnet> whole = Subnet.parse(config.subnet());
+        if (!config.gateway().isEmpty() || whole.isEmpty()) {
+            return config;
         }
-        Subnet pool = Subnet.parse(asked.ipRange()).orElse(whole.get());
-        List<Long> kept = asked.auxiliaryAddresses().values().stream()
+        Subnet pool = Subnet.parse(config.ipRange()).orElse(whole.get());
+        List<Long> auxiliary = config.auxiliaryAddresses().values().stream()
                 .flatMap(text -> Subnet.parseAddress(text).stream())
                 .toList();
         long gateway = Math.max(pool.base(), whole.get().base() + 1);
-        while (kept.contains(gateway)) {
+        while (auxiliary.contains(gateway)) {
             gateway++;
         }
-        return new Network.Subnet(asked.subnet(), asked.ipRange(), Subnet.formatAddress(gateway), asked.auxiliaryAddresses());
+        return new Network.Subnet(config.subnet(), config.ipRange(), Subnet.formatAddress(gateway), config.auxiliaryAddresses());
     }
 
     private static int chooseVxlanId(Network network, View view) {
@@ -126,10 +126,10 @@ public final class SubnetPools {
 
     /// The subnets of all networks: the allocated ones, and the requested ones of networks without an allocation.
     ///
-    /// @param departing whether to include networks that their users have removed
-    public static List<String> subnets(View view, boolean departing) {
+    /// @param includeRemoved whether to include networks that their users have removed
+    public static List<String> subnets(View view, boolean includeRemoved) {
         return view.networks().all().stream()
-                .filter(network -> departing || !network.departing())
+                .filter(network -> includeRemoved || !network.departing())
                 .flatMap(network -> network
                         .allocation()
                         .map(Allocation::subnets)
@@ -171,7 +171,7 @@ public final class SubnetPools {
         return view.cluster()
                 .map(cluster -> cluster.addressing().subnetSize())
                 .filter(size -> size > 0)
-                .orElse(DEFAULT_BITS);
+                .orElse(DEFAULT_PREFIX_LENGTH);
     }
 
     private static Optional<Subnet> findFreeInPools(List<Subnet> pools, int bits, List<Subnet> taken) {
@@ -196,7 +196,7 @@ public final class SubnetPools {
                 view.cluster().map(cluster -> cluster.id().value()).orElse("").hashCode() & 0xFFFF_FFFFL;
         long number = vxlanId;
         while (true) {
-            Ipv6Subnet candidate = new Ipv6Subnet(PRIVATE | swarm << 24 | (number & 0xFF_FFFFL), 0, PRIVATE_BITS);
+            Ipv6Subnet candidate = new Ipv6Subnet(ULA_PREFIX | swarm << 24 | (number & 0xFF_FFFFL), 0, ULA_PREFIX_LENGTH);
             if (taken.stream().noneMatch(candidate::overlaps)) {
                 return candidate;
             }

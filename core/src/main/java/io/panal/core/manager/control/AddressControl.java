@@ -38,7 +38,7 @@ public final class AddressControl {
         if (!IpAddresses.normalizeUnicast(address).equals(Optional.of(address))) {
             return Optional.of(new Response.Refused(IpAddresses.invalidAddressMessage(address)));
         }
-        if (view.movingAddresses().stream().anyMatch(known -> known.address().equals(address))) {
+        if (view.movingAddresses().stream().anyMatch(existing -> existing.address().equals(address))) {
             return Optional.of(new Response.Conflict(
                     "address %1$s exists already: to change it, run `panal address rm %1$s` first".formatted(address)));
         }
@@ -115,7 +115,7 @@ public final class AddressControl {
     private static Optional<String> checkCandidatesExist(MovingAddress requested, View view) {
         if (view.nodes().all().stream()
                 .allMatch(node -> AddressCandidates.findSourceAddress(requested, node).isEmpty())) {
-            String known = view.nodes().all().stream()
+            String nodeSubnets = view.nodes().all().stream()
                     .flatMap(node -> node.addressReport().interfaces().stream())
                     .flatMap(cidr -> Subnet.parse(cidr)
                             .map(Subnet::toString)
@@ -126,7 +126,7 @@ public final class AddressControl {
                     .collect(Collectors.joining(", "));
             return Optional.of(
                     "address %s is outside the nodes' subnets (%s), or no address for a host there: choose a free one inside, or give --hook if a provider routes it"
-                            .formatted(requested.address(), known));
+                            .formatted(requested.address(), nodeSubnets));
         }
         return AddressCandidates.of(requested, view).stream().allMatch(Node::isDown)
                 ? Optional.of(

@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /// Commands for the swarm itself.
 public final class ClusterControl {
-    private static final Duration SHORTEST_EXPIRY = Duration.ofHours(1);
+    private static final Duration CERTIFICATE_EXPIRY_MIN = Duration.ofHours(1);
 
     /// The network for published ports, which Docker also creates at `swarm init`.
     private static final NetworkSpec INGRESS =
@@ -35,7 +35,7 @@ public final class ClusterControl {
         turn.put(command.self());
         turn.put(Network.create(turn.newId(), INGRESS));
         // The networks that every node has are in the state too, so that services can name them.
-        for (String driver : NetworkSpec.OF_NODE) {
+        for (String driver : NetworkSpec.PREDEFINED_DRIVERS) {
             turn.put(Network.create(turn.newId(), NetworkSpec.forPredefinedDriver(driver)));
         }
         return Responses.success(command.cluster().id());
@@ -71,7 +71,7 @@ public final class ClusterControl {
         boolean isTooShort = command.spec()
                 .caConfig()
                 .nodeCertExpiry()
-                .filter(expiry -> expiry.compareTo(SHORTEST_EXPIRY) < 0)
+                .filter(expiry -> expiry.compareTo(CERTIFICATE_EXPIRY_MIN) < 0)
                 .isPresent();
         if (isTooShort) {
             return Responses.invalid("minimum certificate expiry time is: 1h0m0s");
@@ -124,11 +124,11 @@ public final class ClusterControl {
                 : Optional.empty();
     }
 
-    private static JoinTokens mergeJoinTokens(RootCa authority, JoinTokens fresh) {
-        JoinTokens present = authority.joinTokens();
+    private static JoinTokens mergeJoinTokens(RootCa ca, JoinTokens fresh) {
+        JoinTokens current = ca.joinTokens();
         return new JoinTokens(
-                fresh.worker().isEmpty() ? present.worker() : fresh.worker(),
-                fresh.manager().isEmpty() ? present.manager() : fresh.manager());
+                fresh.worker().isEmpty() ? current.worker() : fresh.worker(),
+                fresh.manager().isEmpty() ? current.manager() : fresh.manager());
     }
 
     /// Replaces the present root certificate when every node has a certificate that the next one signed. As in
@@ -141,11 +141,11 @@ public final class ClusterControl {
             return;
         }
         Node.TlsInfo next = rotation.get().tlsInfo();
-        boolean isEveryNodes = turn.view().nodes().all().stream()
+        boolean allNodesRotated = turn.view().nodes().all().stream()
                 .allMatch(node -> node.description()
-                        .filter(said -> said.tlsInfo().hasSameIssuerAs(next))
+                        .filter(description -> description.tlsInfo().hasSameIssuerAs(next))
                         .isPresent());
-        if (isEveryNodes) {
+        if (allNodesRotated) {
             turn.put(cluster.get().completeCaRotation());
         }
     }

@@ -113,8 +113,8 @@ public sealed interface Command {
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isScale)
             implements Command {
         /// Marks a request that may come from `service scale`, so that its count is meant even if it is unchanged.
-        public UpdateService withScale(boolean may) {
-            return new UpdateService(id, version, spec, rollback, registryAuth, managerDigest, deployment, may);
+        public UpdateService withScale(boolean mayBeScale) {
+            return new UpdateService(id, version, spec, rollback, registryAuth, managerDigest, deployment, mayBeScale);
         }
 
         public UpdateService(Id<Service> id, long version, ServiceSpec spec, boolean rollback, String registryAuth) {

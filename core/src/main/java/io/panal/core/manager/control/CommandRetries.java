@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 public final class CommandRetries {
     /// The result of a repeated command if nothing shows whether the first attempt succeeded. The refusal of the
     /// second attempt would tell the client that nothing has happened.
-    public static final Response UNKNOWN = new Response.Unavailable(
+    public static final Response OUTCOME_UNKNOWN = new Response.Unavailable(
             "the swarm's leader changed during this request, so it may or may not have been carried out: inspect the object before you repeat it");
 
     private CommandRetries() {}
@@ -42,7 +42,7 @@ public final class CommandRetries {
                     Command.PutUser _,
                     Command.PutUserAuthority _,
                     Command.RemoveNode _ -> true;
-            case Command.OfUser asked -> isIdempotent(asked.command());
+            case Command.OfUser userCommand -> isIdempotent(userCommand.command());
             case Command.ChangeVolume(String _, VolumeRequest request) ->
                 switch (request) {
                     case VolumeRequest.Move _,
@@ -90,22 +90,22 @@ public final class CommandRetries {
     /// The result of a command that was sent more than once.
     ///
     /// @param last the answer to the last attempt; the result of an earlier one is unknown
-    /// @param now a state that is at least as new as this answer
-    public static Response resolveOutcome(Command command, Response last, View now) {
+    /// @param view a state that is at least as new as this answer
+    public static Response resolveOutcome(Command command, Response last, View view) {
         return switch (command) {
-            case Command.CreateService created -> resolveCreate(last, now, Kind.SERVICE, created.id());
-            case Command.CreateNetwork created -> resolveCreate(last, now, Kind.NETWORK, created.id());
-            case Command.CreateSecret created -> resolveCreate(last, now, Kind.SECRET, created.id());
-            case Command.CreateConfig created -> resolveCreate(last, now, Kind.CONFIG, created.id());
-            case Command.RemoveService removed -> resolveRemove(last, removed.id(), now);
-            case Command.RemoveNetwork removed -> resolveRemove(last, removed.id(), now);
-            case Command.RemoveSecret removed -> resolveRemove(last, removed.id(), now);
-            case Command.RemoveConfig removed -> resolveRemove(last, removed.id(), now);
-            case Command.RemoveNode removed -> resolveRemove(last, removed.id(), now);
+            case Command.CreateService created -> resolveCreate(last, view, Kind.SERVICE, created.id());
+            case Command.CreateNetwork created -> resolveCreate(last, view, Kind.NETWORK, created.id());
+            case Command.CreateSecret created -> resolveCreate(last, view, Kind.SECRET, created.id());
+            case Command.CreateConfig created -> resolveCreate(last, view, Kind.CONFIG, created.id());
+            case Command.RemoveService removed -> resolveRemove(last, removed.id(), view);
+            case Command.RemoveNetwork removed -> resolveRemove(last, removed.id(), view);
+            case Command.RemoveSecret removed -> resolveRemove(last, removed.id(), view);
+            case Command.RemoveConfig removed -> resolveRemove(last, removed.id(), view);
+            case Command.RemoveNode removed -> resolveRemove(last, removed.id(), view);
             case Command.UpdateService changed ->
                 resolveUpdate(
                         last,
-                        now.services(),
+                        view.services(),
                         changed.id(),
                         // A rollback's command contains the spec that the service should leave.
                         found -> changed.rollback()
@@ -117,24 +117,24 @@ public final class CommandRetries {
                                         .equals(changed.spec()
                                                 .withScaledCount(found.spec().replicas())));
             case Command.UpdateNode changed ->
-                resolveUpdate(last, now.nodes(), changed.id(), found -> found.spec().equals(changed.spec()));
+                resolveUpdate(last, view.nodes(), changed.id(), found -> found.spec().equals(changed.spec()));
             case Command.UpdateSecret changed ->
                 resolveUpdate(
                         last,
-                        now.secrets(),
+                        view.secrets(),
                         changed.id(),
                         found -> found.spec().labels().equals(changed.labels()));
             case Command.UpdateConfig changed ->
                 resolveUpdate(
                         last,
-                        now.configs(),
+                        view.configs(),
                         changed.id(),
                         found -> found.spec().labels().equals(changed.labels()));
-            case Command.OfUser asked -> resolveOutcome(asked.command(), last, now);
+            case Command.OfUser userCommand -> resolveOutcome(userCommand.command(), last, view);
             case Command.PutUser put ->
                 resolveUpdate(
                         last,
-                        now.users(),
+                        view.users(),
                         put.user().id(),
                         found -> found.equals(put.user().withMeta(found.meta())));
             case Command.HostGuest _,
@@ -158,30 +158,30 @@ public final class CommandRetries {
         };
     }
 
-    private static <T extends Stored<T>> Response resolveCreate(Response last, View now, Kind<T> kind, Id<T> id) {
-        if (last instanceof Response.Conflict && now.isRemoved(kind, id)) {
-            return Responses.success(id, now.version());
+    private static <T extends Stored<T>> Response resolveCreate(Response last, View view, Kind<T> kind, Id<T> id) {
+        if (last instanceof Response.Conflict && view.isRemoved(kind, id)) {
+            return Responses.success(id, view.version());
         }
-        Optional<T> found = now.table(kind).find(id);
+        Optional<T> found = view.table(kind).find(id);
         boolean exists = last instanceof Response.Conflict || last instanceof Response.NameTaken;
  return exists && found.isPresent()
                 ? Responses.success(id, found.get().meta().version().index())
                 : last;
     }
 
-    private static Response resolveRemove(Response last, Id<?> id, View now) {
-        return last instanceof Response.Missing ? Responses.success(id, now.version()) : last;
+    private static Response resolveRemove(Response last, Id<?> id, View view) {
+        return last instanceof Response.Missing ? Responses.success(id, view.version()) : last;
     }
 
     private static <T extends Stored<T>> Response resolveUpdate(
-            Response last, Table<T> objects, Id<T> id, Predicate<T> isAsAsked) {
-        Optional<T> found = objects.find(id).filter(isAsAsked);
+            Response last, Table<T> objects, Id<T> id, Predicate<T> matchesRequest) {
+        Optional<T> found = objects.find(id).filter(matchesRequest);
         if (!(last instanceof Response.OutOfSequence)) {
             return last;
         }
         // The first attempt may have succeeded, and another update followed it.
         return found.isPresent()
                 ? Responses.success(id, found.get().meta().version().index())
-                : UNKNOWN;
+                : OUTCOME_UNKNOWN;
     }
 }

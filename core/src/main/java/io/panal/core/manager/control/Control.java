@@ -78,21 +78,21 @@ public final class Control {
             case Command.PutUserAuthority put -> UserControl.put(put, turn);
             case Command.RollBackStack back ->
                 ReleaseRestore.apply(back, turn, unclaimed, (step, trial) -> validateAndDispatch(step, trial, members, unclaimed));
-            case Command.OfUser asked
-            when asked.command() instanceof Command.RollBackStack back ->
-                UserControl.authorize(asked, turn, unclaimed)
+            case Command.OfUser userCommand
+            when userCommand.command() instanceof Command.RollBackStack back ->
+                UserControl.authorize(userCommand, turn, unclaimed)
                         .<Response>map(Response.Denied::new)
                         .orElseGet(() -> ReleaseRestore.apply(
                                 back,
                                 turn,
                                 unclaimed,
                                 (step, trial) ->
-                                        validateAndDispatch(new Command.OfUser(asked.user(), step), trial, members, unclaimed)));
-            case Command.OfUser asked ->
-                UserControl.authorize(asked, turn, unclaimed)
+                                        validateAndDispatch(new Command.OfUser(userCommand.user(), step), trial, members, unclaimed)));
+            case Command.OfUser userCommand ->
+                UserControl.authorize(userCommand, turn, unclaimed)
                         .<Response>map(Response.Denied::new)
                         .orElseGet(() ->
-                                UserControl.markDeployerSecret(asked, validateAndDispatch(asked.command(), turn, members, unclaimed), turn));
+                                UserControl.markDeployerSecret(userCommand, validateAndDispatch(userCommand.command(), turn, members, unclaimed), turn));
             case Command.AddAddress add -> AddressControl.add(add, turn);
             case Command.RemoveAddress remove -> AddressControl.remove(remove, turn);
             case Command.CreateIssuer create -> RouteControl.create(create, turn);

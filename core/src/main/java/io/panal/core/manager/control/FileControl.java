@@ -19,14 +19,14 @@ import java.util.stream.Stream;
 
 /// Commands for secrets and configs.
 final class FileControl {
-    private static final Pattern NAME = Pattern.compile("^[a-zA-Z0-9]+(?:[a-zA-Z0-9-_.]*[a-zA-Z0-9])?$");
-    private static final int LONGEST_NAME = 64;
+    private static final Pattern VALID_NAME = Pattern.compile("^[a-zA-Z0-9]+(?:[a-zA-Z0-9-_.]*[a-zA-Z0-9])?$");
+    private static final int NAME_LENGTH_MAX = 64;
 
     /// Docker's limits (oracle: 605, 619): a secret must be smaller than this many bytes; a config may have at
     /// most 1000 KiB.
-    private static final long SECRET_BYTES = 512_000;
+    private static final long SECRET_BYTES_LIMIT = 512_000;
 
-    private static final long CONFIG_BYTES = 1_024_000;
+    private static final long CONFIG_BYTES_LIMIT = 1_024_000;
 
     private FileControl() {}
 
@@ -37,7 +37,7 @@ final class FileControl {
                         spec.name(),
                         turn.view().secretNamed(spec.name()).isPresent(),
                         spec.driver().isPresent() ? 1 : decodedBytes(spec.data()),
-                        SECRET_BYTES)
+                        SECRET_BYTES_LIMIT)
                 .orElseGet(() -> {
                     turn.countPayload(spec.data().length());
                     turn.put(Secret.create(command.id(), spec));
@@ -52,7 +52,7 @@ final class FileControl {
                         spec.name(),
                         turn.view().configNamed(spec.name()).isPresent(),
                         decodedBytes(spec.data()),
-                        CONFIG_BYTES)
+                        CONFIG_BYTES_LIMIT)
                 .orElseGet(() -> {
                     turn.countPayload(spec.data().length());
                     turn.put(Config.create(command.id(), spec));
@@ -61,7 +61,7 @@ final class FileControl {
     }
 
     private static Optional<Response> validateCreate(String kind, String name, boolean exists, long bytes, long limit) {
-        if (name.length() > LONGEST_NAME || !NAME.matcher(name).matches()) {
+        if (name.length() > NAME_LENGTH_MAX || !VALID_NAME.matcher(name).matches()) {
             return Optional.of(
                     Responses.invalid("invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the start"
                             + " and end character must be [a-zA-Z0-9]"));

@@ -23,14 +23,14 @@ public final class GuestControl {
     private static final int BYTES_PER_NODE = 2 << 20;
 
     /// What a text takes in memory beside its characters.
-    private static final int TEXT_BYTES = 64;
+    private static final int STRING_OVERHEAD_BYTES = 64;
 
     private GuestControl() {}
 
     /// The memory that a container's texts take. In a message, a short name has a twentieth of that.
     private static long estimateHeapBytes(Id<Guest> id, String container, List<String> names) {
         return Stream.concat(Stream.of(id.value(), container), names.stream())
-                .mapToLong(text -> TEXT_BYTES + 2L * text.length())
+                .mapToLong(text -> STRING_OVERHEAD_BYTES + 2L * text.length())
                 .sum();
     }
 
@@ -62,7 +62,7 @@ public final class GuestControl {
         if (turn.view()
                 .guests()
                 .find(command.id())
-                .filter(known -> !known.node().equals(command.node()))
+                .filter(existing -> !existing.node().equals(command.node()))
                 .isPresent()) {
             return new Response.Conflict("attachment %s belongs to another node".formatted(command.id()));
         }
@@ -81,10 +81,10 @@ public final class GuestControl {
                     "this node's containers have too many names on networks of the swarm: remove some containers, or give them fewer aliases");
         }
         Allocator allocator = new Allocator(turn);
-        Optional<List<String>> given = before.filter(guest -> hasRequestedAddress(guest, command.address()))
+        Optional<List<String>> addresses = before.filter(guest -> hasRequestedAddress(guest, command.address()))
                 .map(guest -> guest.attachment().addresses())
                 .or(() -> allocator.allocateGuest(network, command.address()));
-        if (given.isEmpty()) {
+        if (addresses.isEmpty()) {
             return allocationError(command, network, allocator);
         }
         before.ifPresent(guest -> turn.delete(Kind.GUEST, guest.id()));
@@ -93,7 +93,7 @@ public final class GuestControl {
                 command.node(),
                 command.container(),
                 new Task.Attachment(
-                        network.id(), Allocator.usableAddresses(given.get(), command.disablesIpv6()), command.names())));
+                        network.id(), Allocator.usableAddresses(addresses.get(), command.disablesIpv6()), command.names())));
         return Responses.success(command.id());
     }
 

@@ -21,10 +21,10 @@ import java.util.stream.Stream;
 /// Refuses commands that some nodes of the swarm are too old to understand.
 public final class MixedReleases {
     /// A leader or a node of 0.2.0 would pass over these, and so break their promise.
-    private static final List<Setting<?>> NEW_LABELS =
+    private static final List<Setting<?>> LABELS_SINCE_0_3 =
             List.of(Label.MAX_UNAVAILABLE, Label.PRE_STOP, Label.UPDATE_MAX_5XX, Label.BACKUP_CHECK_ANYWHERE);
 
-    private static final String ALL_GRANTS_HINT = Grant.OF_EARLIER_KEYS.stream()
+    private static final String ALL_GRANTS_HINT = Grant.LEGACY_DEFAULTS.stream()
             .map(Grant::word)
             .collect(Collectors.joining(",", ". Before 0.3.1, each deployer needs `--grant ", "`"));
 
@@ -80,7 +80,7 @@ public final class MixedReleases {
     private static boolean hasNewLabel(ServiceSpec spec) {
         return spec.isFenced()
                 || StandbyChecks.hasStandby(spec)
-                || NEW_LABELS.stream().anyMatch(label -> spec.labels().containsKey(label.key()));
+                || LABELS_SINCE_0_3.stream().anyMatch(label -> spec.labels().containsKey(label.key()));
     }
 
     private static boolean enablesTraefikFiles(Object command, View view) {

@@ -15,22 +15,22 @@ import java.util.Optional;
 
 /// Checks the settings of a new network against the cluster's state.
 final class NetworkChecks {
-    private static final String PREDEFINED = "com.docker.swarm.predefined";
-    private static final String MTU = "com.docker.network.driver.mtu";
-    private static final int SMALLEST_MTU = 68;
-    private static final int SMALLEST_MTU_OF_IPV6 = 1280;
-    private static final int LARGEST_MTU = 65_535;
+    private static final String PREDEFINED_LABEL = "com.docker.swarm.predefined";
+    private static final String MTU_OPTION = "com.docker.network.driver.mtu";
+    private static final int MTU_MIN = 68;
+    private static final int IPV6_MTU_MIN = 1280;
+    private static final int MTU_MAX = 65_535;
     /// Each packet is encrypted into a buffer that has room for a jumbo frame.
-    private static final int LARGEST_MTU_OF_ENCRYPTED = 9000;
+    private static final int ENCRYPTED_MTU_MAX = 9000;
 
     /// The number of bytes that the tunnel between nodes adds to a packet: 50, or 107 with encryption.
-    private static final int TUNNEL = 50;
+    private static final int TUNNEL_OVERHEAD_BYTES = 50;
 
-    private static final int SEALED_TUNNEL = 107;
+    private static final int ENCRYPTED_TUNNEL_OVERHEAD_BYTES = 107;
 
-    private static final int LARGEST_VXLAN_ID = (1 << 24) - 1;
-    private static final int LARGEST_BITS = 8;
-    private static final int SMALLEST_BITS = 30;
+    private static final int VXLAN_ID_MAX = (1 << 24) - 1;
+    private static final int PREFIX_LENGTH_MIN = 8;
+    private static final int PREFIX_LENGTH_MAX = 30;
 
     private NetworkChecks() {}
 
@@ -59,12 +59,12 @@ final class NetworkChecks {
         if (!ipam.isEmpty() && !ipam.equals("default")) {
             return Optional.of(new Response.Missing("plugin \"%s\" not found".formatted(ipam)));
         }
-        if (NetworkSpec.OF_NODE.contains(spec.driver())) {
+        if (NetworkSpec.PREDEFINED_DRIVERS.contains(spec.driver())) {
             return Optional.of(Responses.unimplementedError(
                     "networks of the swarm are overlays: leave out --scope to create a %s network of this host"
                             .formatted(spec.driver())));
         }
-        if (NetworkSpec.BY_EACH_NODE.contains(spec.driver())) {
+        if (NetworkSpec.UNDERLAY_DRIVERS.contains(spec.driver())) {
             return validateNodeLocal(spec);
         }
         if (!spec.configFrom().map(Network.Model::network).orElse("").isEmpty()) {
@@ -83,10 +83,10 @@ final class NetworkChecks {
                     "each node creates a %s network of the swarm from its own settings: store them on each node with docker network create --config-only, and name them with --config-from"
                             .formatted(spec.driver()));
         }
-        boolean saysMore = !spec.options().isEmpty()
+        boolean hasOwnSettings = !spec.options().isEmpty()
                 || spec.enableIpv6()
                 || spec.ipam().stream().anyMatch(ipam -> !ipam.config().isEmpty());
-        return saysMore
+        return hasOwnSettings
                 ? Optional.of(
                         new Response.Denied(
                                 "user specified configurations are not supported if the network depends on a configuration network"))
@@ -94,10 +94,10 @@ final class NetworkChecks {
     }
 
     private static Optional<Response> validateSpecialNetwork(NetworkSpec spec, View view) {
-        if (spec.labels().containsKey(PREDEFINED)) {
+        if (spec.labels().containsKey(PREDEFINED_LABEL)) {
             return Optional.of(new Response.Refused(
                     "rpc error: code = PermissionDenied desc = label %s is for internally created predefined networks and cannot be applied by users"
-                            .formatted(PREDEFINED)));
+                            .formatted(PREDEFINED_LABEL)));
         }
         if (!spec.ingress()) {
             return Optional.empty();
@@ -117,7 +117,7 @@ final class NetworkChecks {
         for (Map.Entry<String, String> option : spec.options().entrySet()) {
             String value = option.getValue();
             Optional<Response> refusal = switch (option.getKey()) {
-                case MTU -> validateMtu(value, spec);
+                case MTU_OPTION -> validateMtu(value, spec);
                 case SubnetPools.VXLAN_OPTION -> validateVxlanId(value, view);
                 // `OptionKeys` has decided about the others.
                 case String _ -> Optional.empty();
@@ -132,8 +132,8 @@ final class NetworkChecks {
     /// The option sets the MTU between nodes. Tasks get this value minus the tunnel's overhead.
     private static Optional<Response> validateMtu(String text, NetworkSpec spec) {
         boolean encrypted = spec.options().containsKey(Network.ENCRYPTED);
-        int smallest = (encrypted ? SEALED_TUNNEL : TUNNEL) + (spec.enableIpv6() ? SMALLEST_MTU_OF_IPV6 : SMALLEST_MTU);
-        int largest = encrypted ? LARGEST_MTU_OF_ENCRYPTED : LARGEST_MTU;
+        int smallest = (encrypted ? ENCRYPTED_TUNNEL_OVERHEAD_BYTES : TUNNEL_OVERHEAD_BYTES) + (spec.enableIpv6() ? IPV6_MTU_MIN : MTU_MIN);
+        int largest = encrypted ? ENCRYPTED_MTU_MAX : MTU_MAX;
         boolean fits =
                 text.matches("[0-9]{1,5}") && Integer.parseInt(text) >= smallest && Integer.parseInt(text) <= largest;
         return fits
@@ -143,10 +143,10 @@ final class NetworkChecks {
 
     private static Optional<Response> validateVxlanId(String text, View view) {
         boolean fits =
-                text.matches("[0-9]{1,8}") && Integer.parseInt(text) >= 1 && Integer.parseInt(text) <= LARGEST_VXLAN_ID;
+                text.matches("[0-9]{1,8}") && Integer.parseInt(text) >= 1 && Integer.parseInt(text) <= VXLAN_ID_MAX;
         if (!fits) {
             return invalid(
-                    "invalid vxlan id value \"%s\": use one number from 1 to %d".formatted(text, LARGEST_VXLAN_ID));
+                    "invalid vxlan id value \"%s\": use one number from 1 to %d".formatted(text, VXLAN_ID_MAX));
         }
         return Optional.ofNullable(SubnetPools.vxlanIds(view).get(Integer.parseInt(text)))
                 .map(other -> new Response.Conflict("vxlan id %s is in use by network %s%s"
@@ -159,27 +159,27 @@ final class NetworkChecks {
     /// A subnet must have a size from which addresses can be allocated, must not overlap another one, and must
     /// contain its range, gateway and auxiliary addresses.
     private static Optional<Response> validateSubnets(NetworkSpec spec, View view) {
-        List<Network.Subnet> asked = spec.ipam().map(Network.Ipam::config).orElse(List.of());
+        List<Network.Subnet> requestedSubnets = spec.ipam().map(Network.Ipam::config).orElse(List.of());
         List<String> others = new ArrayList<>(SubnetPools.subnets(view, false));
-        int ipv4 = 0;
-        for (Network.Subnet subnet : asked) {
+        int ipv4Count = 0;
+        for (Network.Subnet subnet : requestedSubnets) {
             Optional<Response> refusal = validateSubnet(subnet, spec.enableIpv6()).or(() -> checkNoOverlap(subnet.subnet(), others));
             if (refusal.isPresent()) {
                 return refusal;
             }
             others.add(subnet.subnet());
-            ipv4 += subnet.subnet().contains(".") ? 1 : 0;
+            ipv4Count += subnet.subnet().contains(".") ? 1 : 0;
         }
-        return spec.ingress() && ipv4 > 1
+        return spec.ingress() && ipv4Count > 1
                 ? invalid("ipam configuration: ingress network has one subnet")
                 : Optional.empty();
     }
 
-    private static Optional<Response> checkNoOverlap(String asked, List<String> others) {
-        boolean overlaps = others.stream().anyMatch(other -> subnetsOverlap(asked, other));
+    private static Optional<Response> checkNoOverlap(String requestedSubnet, List<String> others) {
+        boolean overlaps = others.stream().anyMatch(other -> subnetsOverlap(requestedSubnet, other));
         return overlaps
                 ? Optional.of(new Response.Refused("rpc error: code = InvalidArgument desc = invalid pool request: "
-                        + "Pool overlaps with other one on this address space: " + asked))
+                        + "Pool overlaps with other one on this address space: " + requestedSubnet))
                 : Optional.empty();
     }
 
@@ -194,33 +194,33 @@ final class NetworkChecks {
                         .isPresent();
     }
 
-    private static Optional<Response> validateSubnet(Network.Subnet asked, boolean ipv6) {
-        String text = asked.subnet();
+    private static Optional<Response> validateSubnet(Network.Subnet config, boolean isIpv6Enabled) {
+        String text = config.subnet();
         if (text.isEmpty()) {
-            boolean alone = asked.gateway().isEmpty()
-                    && asked.ipRange().isEmpty()
-                    && asked.auxiliaryAddresses().isEmpty();
-            return alone ? Optional.empty() : invalid("ipam configuration: invalid subnet %s".formatted(text));
+            boolean hasNoOtherSettings = config.gateway().isEmpty()
+                    && config.ipRange().isEmpty()
+                    && config.auxiliaryAddresses().isEmpty();
+            return hasNoOtherSettings ? Optional.empty() : invalid("ipam configuration: invalid subnet %s".formatted(text));
         }
         boolean prefixed = text.contains("/");
-        Optional<Subnet> narrow = prefixed ? Subnet.parse(text) : Optional.empty();
-        Optional<Ipv6Subnet> wide = prefixed ? Ipv6Subnet.parse(text) : Optional.empty();
-        if (narrow.isPresent()) {
-            return validateIpv4Subnet(asked, narrow.get());
+        Optional<Subnet> ipv4Subnet = prefixed ? Subnet.parse(text) : Optional.empty();
+        Optional<Ipv6Subnet> ipv6Subnet = prefixed ? Ipv6Subnet.parse(text) : Optional.empty();
+        if (ipv4Subnet.isPresent()) {
+            return validateIpv4Subnet(config, ipv4Subnet.get());
         }
-        if (wide.isPresent()) {
-            return ipv6
-                    ? validateIpv6Subnet(asked, wide.get())
+        if (ipv6Subnet.isPresent()) {
+            return isIpv6Enabled
+                    ? validateIpv6Subnet(config, ipv6Subnet.get())
                     : invalid("ipam configuration: subnet %s is an IPv6 subnet: add --ipv6".formatted(text));
         }
         return invalid("ipam configuration: invalid subnet %s".formatted(text));
     }
 
-    private static Optional<Response> validateIpv4Subnet(Network.Subnet asked, Subnet subnet) {
-        String text = asked.subnet();
-        if (subnet.bits() < LARGEST_BITS || subnet.bits() > SMALLEST_BITS) {
+    private static Optional<Response> validateIpv4Subnet(Network.Subnet config, Subnet subnet) {
+        String text = config.subnet();
+        if (subnet.bits() < PREFIX_LENGTH_MIN || subnet.bits() > PREFIX_LENGTH_MAX) {
             return invalid("ipam configuration: subnet %s is not between /%d and /%d"
-                    .formatted(text, LARGEST_BITS, SMALLEST_BITS));
+                    .formatted(text, PREFIX_LENGTH_MIN, PREFIX_LENGTH_MAX));
         }
         if (!subnet.toString().equals(text)) {
             return invalid("ipam configuration: invalid subnet %s: it should be %s".formatted(text, subnet));
@@ -228,22 +228,22 @@ final class NetworkChecks {
         if (!subnet.isUnicast()) {
             return invalid("ipam configuration: subnet %s: hosts cannot have addresses in it".formatted(text));
         }
-        Optional<Subnet> range = Subnet.parse(asked.ipRange());
-        if (!asked.ipRange().isEmpty()) {
+        Optional<Subnet> range = Subnet.parse(config.ipRange());
+        if (!config.ipRange().isEmpty()) {
             if (range.isEmpty()) {
-                return invalid("ipam configuration: invalid range %s".formatted(asked.ipRange()));
+                return invalid("ipam configuration: invalid range %s".formatted(config.ipRange()));
             }
             if (range.get().bits() < subnet.bits()
                     || !subnet.contains(range.get().base())) {
                 return invalid(
-                        "ipam configuration: subnet %s does not contain range %s".formatted(text, asked.ipRange()));
+                        "ipam configuration: subnet %s does not contain range %s".formatted(text, config.ipRange()));
             }
         }
-        return validateGateway(asked, subnet).or(() -> validateAuxiliaryAddresses(asked, subnet)).or(() -> checkPoolHasRoom(asked, range.orElse(subnet)));
+        return validateGateway(config, subnet).or(() -> validateAuxiliaryAddresses(config, subnet)).or(() -> checkPoolHasRoom(config, range.orElse(subnet)));
     }
 
-    private static Optional<Response> validateGateway(Network.Subnet asked, Subnet subnet) {
-        String gateway = asked.gateway();
+    private static Optional<Response> validateGateway(Network.Subnet config, Subnet subnet) {
+        String gateway = config.gateway();
         if (gateway.isEmpty()) {
             return Optional.empty();
         }
@@ -253,7 +253,7 @@ final class NetworkChecks {
         }
         if (!subnet.contains(address.get())) {
             return invalid(
-                    "ipam configuration: subnet %s does not contain gateway %s".formatted(asked.subnet(), gateway));
+                    "ipam configuration: subnet %s does not contain gateway %s".formatted(config.subnet(), gateway));
         }
         return subnet.isHost(address.get())
                 ? Optional.empty()
@@ -261,52 +261,52 @@ final class NetworkChecks {
                         "ipam configuration: gateway %s is the first or last address of %s".formatted(gateway, subnet));
     }
 
-    private static Optional<Response> validateAuxiliaryAddresses(Network.Subnet asked, Subnet subnet) {
-        for (Map.Entry<String, String> kept : asked.auxiliaryAddresses().entrySet()) {
-            boolean within = !kept.getValue().contains("/")
-                    && Subnet.parseAddress(kept.getValue()).filter(subnet::contains).isPresent();
+    private static Optional<Response> validateAuxiliaryAddresses(Network.Subnet config, Subnet subnet) {
+        for (Map.Entry<String, String> auxiliary : config.auxiliaryAddresses().entrySet()) {
+            boolean within = !auxiliary.getValue().contains("/")
+                    && Subnet.parseAddress(auxiliary.getValue()).filter(subnet::contains).isPresent();
             if (!within) {
                 return invalid("auxiliary address: (%s:%s) must belong to the master pool: %s"
-                        .formatted(kept.getKey(), kept.getValue(), subnet));
+                        .formatted(auxiliary.getKey(), auxiliary.getValue(), subnet));
             }
-            if (kept.getValue().equals(asked.gateway())) {
-                return invalid("auxiliary address: (%s:%s) is the gateway".formatted(kept.getKey(), kept.getValue()));
+            if (auxiliary.getValue().equals(config.gateway())) {
+                return invalid("auxiliary address: (%s:%s) is the gateway".formatted(auxiliary.getKey(), auxiliary.getValue()));
             }
         }
         return Optional.empty();
     }
 
     /// If the user sets no gateway, it needs one of the free addresses.
-    private static Optional<Response> checkPoolHasRoom(Network.Subnet asked, Subnet pool) {
-        long kept = asked.auxiliaryAddresses().values().stream()
+    private static Optional<Response> checkPoolHasRoom(Network.Subnet config, Subnet pool) {
+        long auxiliaryCount = config.auxiliaryAddresses().values().stream()
                 .flatMap(text -> Subnet.parseAddress(text).stream())
                 .distinct()
                 .filter(address -> pool.contains(address))
                 .count();
-        return pool.size() - kept > 0
+        return pool.size() - auxiliaryCount > 0
                 ? Optional.empty()
                 : invalid("ipam configuration: %s has no address left for containers".formatted(pool));
     }
 
-    private static Optional<Response> validateIpv6Subnet(Network.Subnet asked, Ipv6Subnet subnet) {
-        if (subnet.bits() < LARGEST_BITS || subnet.bits() > Ipv6Subnet.SMALLEST_BITS) {
+    private static Optional<Response> validateIpv6Subnet(Network.Subnet config, Ipv6Subnet subnet) {
+        if (subnet.bits() < PREFIX_LENGTH_MIN || subnet.bits() > Ipv6Subnet.PREFIX_LENGTH_MAX) {
             return invalid("ipam configuration: subnet %s is not between /%d and /%d"
-                    .formatted(asked.subnet(), LARGEST_BITS, Ipv6Subnet.SMALLEST_BITS));
+                    .formatted(config.subnet(), PREFIX_LENGTH_MIN, Ipv6Subnet.PREFIX_LENGTH_MAX));
         }
-        if (!Ipv6Subnet.isNetwork(asked.subnet())) {
-            return invalid("ipam configuration: invalid subnet %s: it should be %s".formatted(asked.subnet(), subnet));
+        if (!Ipv6Subnet.isNetwork(config.subnet())) {
+            return invalid("ipam configuration: invalid subnet %s: it should be %s".formatted(config.subnet(), subnet));
         }
-        if (!asked.ipRange().isEmpty()) {
+        if (!config.ipRange().isEmpty()) {
             return invalid(
                     "ipam configuration: range %s: IPv6 addresses end with the IPv4 address, so set a range for IPv4 instead"
-                            .formatted(asked.ipRange()));
+                            .formatted(config.ipRange()));
         }
-        List<String> within = new ArrayList<>(asked.auxiliaryAddresses().values());
-        within.add(asked.gateway());
+        List<String> within = new ArrayList<>(config.auxiliaryAddresses().values());
+        within.add(config.gateway());
         for (String text : within) {
             Optional<Ipv6Subnet> address = text.contains("/") ? Optional.empty() : Ipv6Subnet.parse(text);
             if (!text.isEmpty() && address.filter(subnet::contains).isEmpty()) {
-                return invalid("ipam configuration: subnet %s does not contain %s".formatted(asked.subnet(), text));
+                return invalid("ipam configuration: subnet %s does not contain %s".formatted(config.subnet(), text));
             }
         }
         return Optional.empty();

@@ -16,8 +16,8 @@ final class ReleaseControl {
     static void record(Command command, Response response, View before, Turn turn) {
         boolean isDone = response instanceof Response.Done;
         switch (command) {
-            case Command.OfUser asked when !mayWriteHistory(asked, before) -> {}
-            case Command.OfUser asked -> record(asked.command(), response, before, turn);
+            case Command.OfUser userCommand when !mayWriteHistory(userCommand, before) -> {}
+            case Command.OfUser userCommand -> record(userCommand.command(), response, before, turn);
             case Command.CreateService create -> recordServiceWrite(create.spec(), create.deployment(), response, before, turn);
             case Command.UpdateService update
             when !update.rollback() -> recordServiceWrite(update.spec(), update.deployment(), response, before, turn);
@@ -45,7 +45,7 @@ final class ReleaseControl {
                         .isPresent());
     }
 
-    private static void recordServiceWrite(ServiceSpec spec, Optional<Deployment> by, Response response, View before, Turn turn) {
+    private static void recordServiceWrite(ServiceSpec spec, Optional<Deployment> origin, Response response, View before, Turn turn) {
         var writer = new HistoryWriter(Stacks.of(spec.labels()), turn);
         // Another deployment has won a race, or a repetition has met its first attempt.
         boolean isOvertaken = response instanceof Response.OutOfSequence
@@ -56,7 +56,7 @@ final class ReleaseControl {
         if (writer.stack().isEmpty() || isOvertaken) {
             return;
         }
-        Optional<Deployment> run = by.filter(deployment -> !deployment.id().isEmpty());
+        Optional<Deployment> run = origin.filter(deployment -> !deployment.id().isEmpty());
         if (!(response instanceof Response.Done)) {
             run.ifPresent(deployment -> writer.recordRejection(spec.name(), deployment));
         } else if (run.isPresent()) {

@@ -44,16 +44,16 @@ import tools.jackson.databind.node.ObjectNode;
 final class ReleaseRestore {
     /// The work that a deployer's rollback may take, in the [HeapSize#values] of the specs that its steps read. A
     /// rollback is one batch, so it cannot be split.
-    private static final long WORK_OF_DEPLOYER = 8_000;
+    private static final long DEPLOYER_WORK_MAX = 8_000;
 
-    private static final long WORK_OF_ADMINISTRATOR = 150_000;
+    private static final long ADMINISTRATOR_WORK_MAX = 150_000;
     /// What a step costs whatever its size.
-    private static final long WORK_OF_STEP = 30;
+    private static final long WORK_PER_COMMAND = 30;
 
     private final StackHistory history;
-    private final Deployment run;
+    private final Deployment deployment;
     private final Turn trial;
-    private final BiFunction<Command, Turn, Response> control;
+    private final BiFunction<Command, Turn, Response> commandHandler;
     private final List<String> warnings = new ArrayList<>();
 
     /// The object that stands for each needed one now, by the recorded id.
@@ -61,21 +61,21 @@ final class ReleaseRestore {
 
     private long workLeft;
 
-    private ReleaseRestore(Command.RollBackStack command, Turn turn, BiFunction<Command, Turn, Response> control) {
+    private ReleaseRestore(Command.RollBackStack command, Turn turn, BiFunction<Command, Turn, Response> commandHandler) {
         this.history = new StackHistory(command.stack(), turn.view());
-        this.run = command.deployment();
+        this.deployment = command.deployment();
         this.trial = turn.trial();
-        this.control = control;
-        this.workLeft = run.isConfined() ? WORK_OF_DEPLOYER : WORK_OF_ADMINISTRATOR;
+        this.commandHandler = commandHandler;
+        this.workLeft = deployment.isConfined() ? DEPLOYER_WORK_MAX : ADMINISTRATOR_WORK_MAX;
     }
 
-    /// @param control carries out a command with the caller's rights
+    /// @param commandHandler carries out a command with the caller's rights
     static Response apply(
             Command.RollBackStack command,
             Turn turn,
             UnclaimedVolumes unclaimed,
-            BiFunction<Command, Turn, Response> control) {
-        var restore = new ReleaseRestore(command, turn, control);
+            BiFunction<Command, Turn, Response> commandHandler) {
+        var restore = new ReleaseRestore(command, turn, commandHandler);
         Optional<Response> refusal = restore.restoreRelease(command.release()).or(() -> restore.validateVolumes(unclaimed));
         if (refusal.isPresent()) {
             String reason = "stack %s cannot return to release %d, and nothing was changed: %s"
@@ -177,7 +177,7 @@ final class ReleaseRestore {
                         view.footprints().of(view.services().require(sharer)).values())
                 .sum();
         HeapSize size = spec.map(ServiceSpec::measure).orElseGet(() -> HeapSize.of(command));
-        return WORK_OF_STEP + size.values() + (size.bytes() >> 9) + ofSharers / 4;
+        return WORK_PER_COMMAND + size.values() + (size.bytes() >> 9) + ofSharers / 4;
     }
 
     private Optional<Response> execute(Command command) {
@@ -187,7 +187,7 @@ final class ReleaseRestore {
                     new Response.Refused(
                             "so many changes are too much work for one request: deploy the release's file instead, or run `docker service rollback` for single services"));
         }
-        Response response = control.apply(command, trial);
+        Response response = commandHandler.apply(command, trial);
         if (response instanceof Response.Done done) {
             warnings.addAll(done.warnings());
             return Optional.empty();
@@ -238,32 +238,32 @@ final class ReleaseRestore {
         return next;
     }
 
-    private Optional<Response> restore(Secret kept, String name, Map<String, String> labels) {
+    private Optional<Response> restore(Secret pruned, String name, Map<String, String> labels) {
         var spec = new Secret.SecretSpec(
                 name,
                 labels,
-                kept.spec().data(),
-                kept.spec().driver(),
-                kept.spec().templating());
+                pruned.spec().data(),
+                pruned.spec().driver(),
+                pruned.spec().templating());
         boolean exists = trial.view().secretNamed(name).map(Secret::spec).equals(Optional.of(spec));
         Optional<Response> refusal = exists ? Optional.empty() : execute(new Command.CreateSecret(trial.newId(), spec));
         if (refusal.isEmpty()) {
             Secret secret = trial.view().secretNamed(name).orElseThrow();
-            successors.put(kept.id().value(), secret);
-            if (kept.isOfDeployer() && !exists) {
+            successors.put(pruned.id().value(), secret);
+            if (pruned.isOfDeployer() && !exists) {
                 trial.put(secret.markCreatedByDeployer());
             }
         }
         return refusal;
     }
 
-    private Optional<Response> restore(Config kept, String name, Map<String, String> labels) {
+    private Optional<Response> restore(Config pruned, String name, Map<String, String> labels) {
         var spec = new Config.ConfigSpec(
-                name, labels, kept.spec().data(), kept.spec().templating());
+                name, labels, pruned.spec().data(), pruned.spec().templating());
         boolean exists = trial.view().configNamed(name).map(Config::spec).equals(Optional.of(spec));
         Optional<Response> refusal = exists ? Optional.empty() : execute(new Command.CreateConfig(trial.newId(), spec));
         if (refusal.isEmpty()) {
-            successors.put(kept.id().value(), trial.view().configNamed(name).orElseThrow());
+            successors.put(pruned.id().value(), trial.view().configNamed(name).orElseThrow());
         }
         return refusal;
     }
@@ -306,7 +306,7 @@ final class ReleaseRestore {
 
     private Optional<Response> restoreService(Member member) {
         ServiceSpec spec = remapReferences(member);
-        Optional<Deployment> by = Optional.of(run.withSharers(
+        Optional<Deployment> by = Optional.of(deployment.withSharers(
                 member.deployment().companions(), member.deployment().neighbours()));
         Optional<Service> present = trial.view()
                 .serviceNamed(spec.name())
@@ -342,10 +342,10 @@ final class ReleaseRestore {
     /// An administrator's rollback does not vouch for what a deployer has written.
     private Optional<Response> writeService(Member member, Command command) {
         Optional<Response> refusal = execute(command);
-        if (refusal.isEmpty() && member.deployment().isConfined() && !run.isConfined()) {
+        if (refusal.isEmpty() && member.deployment().isConfined() && !deployment.isConfined()) {
             Service service = trial.view().serviceNamed(member.spec().name()).orElseThrow();
             var author = new Deployment.Author(
-                    run.caller(),
+                    deployment.caller(),
                     true,
                     member.deployment().author().orElseThrow().bindings());
             trial.put(service.withDeployment(service.deployment().orElseThrow().withAuthor(author)));

@@ -41,7 +41,7 @@ final class RouteControl {
     /// Every node holds all routes and certificates in its orders and in its proxy.
     private static final int ROUTES_MAX = 2000;
 
-    private static final List<Integer> PORTS = List.of(80, 443);
+    private static final List<Integer> PROXY_PORTS = List.of(80, 443);
 
     private RouteControl() {}
 
@@ -120,7 +120,7 @@ final class RouteControl {
         return spec.ports().stream()
                 .filter(port -> port.protocol() == PortConfig.Protocol.TCP)
                 .map(PortConfig::publishedPort)
-                .filter(PORTS::contains)
+                .filter(PROXY_PORTS::contains)
                 .findFirst();
     }
 
@@ -145,7 +145,7 @@ final class RouteControl {
     }
 
     private static Optional<String> checkProxyPortsFree(ServiceSpec spec, Id<Service> self, View view) {
-        Stream<ServiceSpec> others = PORTS.stream()
+        Stream<ServiceSpec> others = PROXY_PORTS.stream()
                 .flatMap(port -> others(view.servicesPublishing(PortConfig.Protocol.TCP, port), self))
                 .map(Service::spec);
         return Stream.concat(Stream.of(spec), others)
@@ -215,15 +215,15 @@ final class RouteControl {
     static Optional<String> validateSettings(Cluster next, Turn turn) {
         var settings = new HttpsSettings(next.spec().labels());
         HttpsSettings previous = turn.view().httpsSettings();
-        Optional<String> wrong = settings.secrets().stream()
+        Optional<String> missingSecretError = settings.secrets().stream()
                 .filter(name -> turn.view().secretNamed(name).isEmpty())
                 .findFirst()
                 .map("secret not found: %s"::formatted);
-        if (wrong.isEmpty() && Routes.traefikFiles(settings, turn.view()).isEmpty()) {
+        if (missingSecretError.isEmpty() && Routes.traefikFiles(settings, turn.view()).isEmpty()) {
             return Optional.of("the label %s takes only a secret of `panal route settings --traefik-file`"
                     .formatted(Label.HTTPS_TRAEFIK_FILES));
         }
-        if (wrong.isPresent()
+        if (missingSecretError.isPresent()
                 || !settings.readsTraefikLabels()
                 || (previous.readsTraefikLabels()
                         && previous.traefikSecret().equals(settings.traefikSecret())
@@ -231,12 +231,12 @@ final class RouteControl {
                         && previous.settings()
                                 .find(Label.HTTPS_TRAEFIK_ENTRYPOINTS)
                                 .equals(settings.settings().find(Label.HTTPS_TRAEFIK_ENTRYPOINTS)))) {
-            return wrong;
+            return missingSecretError;
         }
-        View then = turn.view().after(new Batch(turn.now(), List.of(new Change.Put(next))));
-        return Routes.claimants(then).stream()
-                .filter(service -> !Routes.of(service.spec(), then).isEmpty())
-                .flatMap(service -> validateService(service.spec(), service.id(), then)
+        View nextView = turn.view().after(new Batch(turn.now(), List.of(new Change.Put(next))));
+        return Routes.claimants(nextView).stream()
+                .filter(service -> !Routes.of(service.spec(), nextView).isEmpty())
+                .flatMap(service -> validateService(service.spec(), service.id(), nextView)
                         .map(reason -> "cannot read Traefik's labels of service '%s': %s"
                                 .formatted(service.spec().name(), reason))
                         .stream())

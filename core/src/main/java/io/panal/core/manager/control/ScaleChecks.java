@@ -157,11 +157,11 @@ final class ScaleChecks {
             }
             return Optional.empty();
         }
-        boolean isUnnamed = requested.replicas() == 1
+        boolean isDefaultCount = requested.replicas() == 1
                 && stored.deployment()
                         .filter(deployment -> !deployment.id().isEmpty())
                         .isPresent();
-        return requested.replicas() == stored.spec().replicas() || isUnnamed
+        return requested.replicas() == stored.spec().replicas() || isDefaultCount
                 ? Optional.empty()
                 : Optional.of(
                         "service %s scales by load, so its count is %d and not %d: the labels %s and %s set its limits"

@@ -54,8 +54,8 @@ final class ServiceControl {
         return validateAndStore(attachDeployment(service, command.deployment(), false, turn), revision, turn, unclaimed);
     }
 
-    private static Service attachDeployment(Service service, Optional<Deployment> by, boolean isRollback, Turn turn) {
-        return by.map(deployment -> ServiceBindings.withUpdatedBindings(service, deployment, isRollback, turn.view()))
+    private static Service attachDeployment(Service service, Optional<Deployment> origin, boolean isRollback, Turn turn) {
+        return origin.map(deployment -> ServiceBindings.withUpdatedBindings(service, deployment, isRollback, turn.view()))
                 .map(deployment -> VolumeWriters.applyDeployment(service, deployment, turn.view()))
                 .orElse(service);
     }
@@ -143,10 +143,10 @@ final class ServiceControl {
         boolean isOnlyCount = !spec.equals(service.spec())
                 && next.spec().equals(service.spec())
                 && revision.id().equals(service.revision());
-        boolean switches = ScaleChecks.isManualStartOrStop(service, command, next);
-        boolean isKept = isOnlyCount || (switches && next.spec().equals(service.spec()));
+        boolean startsOrStops = ScaleChecks.isManualStartOrStop(service, command, next);
+        boolean isKept = isOnlyCount || (startsOrStops && next.spec().equals(service.spec()));
         next = attachDeployment(isKept ? service : next, command.deployment(), false, turn);
-        next = switches ? next.withManualCount(spec.replicas(), turn.now()) : next;
+        next = startsOrStops ? next.withManualCount(spec.replicas(), turn.now()) : next;
         next = next.isAsleep() && !revision.id().equals(service.revision()) ? next.wakeForUpdate(turn.now()) : next;
         Response response = validateAndStore(next, revision, turn, unclaimed);
         return response instanceof Response.Done(String id, long version, List<String> warnings)

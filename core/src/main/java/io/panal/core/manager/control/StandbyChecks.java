@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 ///
 /// Only what a request changes is judged: a service must take a new image also while its second node is away.
 final class StandbyChecks {
-    private static final int LEAST_MANAGERS = 3;
+    private static final int AUTO_FAILOVER_MANAGERS_MIN = 3;
 
     private StandbyChecks() {}
 
@@ -41,7 +41,7 @@ final class StandbyChecks {
             return Optional.empty();
         }
         Optional<Service> previous = turn.view().services().find(service.id());
-        boolean isPlacedAnew = !previous.map(StandbyChecks::placementRequirements).equals(Optional.of(placementRequirements(service)));
+        boolean placementChanged = !previous.map(StandbyChecks::placementRequirements).equals(Optional.of(placementRequirements(service)));
         Turn trial = turn.trial();
         revision.ifPresent(trial::put);
         trial.put(service);
@@ -49,20 +49,20 @@ final class StandbyChecks {
         // The volumes of one task are one group, so the answers for the first of them hold for all.
         List<VolumeUse> uses = mountsWithStandby(service);
         boolean isLost = uses.stream()
-                .flatMap(use -> view.volumeNamed(use.name()).flatMap(known -> StandbyGroup.of(known, view)).stream())
+                .flatMap(use -> view.volumeNamed(use.name()).flatMap(volume -> StandbyGroup.of(volume, view)).stream())
                 .limit(1)
                 .anyMatch(group -> group.isLost(view));
         boolean hasPlace = false;
         for (VolumeUse use : uses) {
-            VolumeSettings asked = VolumeSettings.of(use.labels());
+            VolumeSettings requested = VolumeSettings.of(use.labels());
             VolumeSettings stored = VolumeSettings.of(view.volumeNamed(use.name())
                     .map(Volume::labels)
                     .orElseGet(() -> VolumeClaims.labels(use.name(), turn.view())));
-            boolean needsPlace = !hasPlace && (stored.standbyInterval().isEmpty() || (isPlacedAnew && !isLost));
+            boolean needsPlace = !hasPlace && (stored.standbyInterval().isEmpty() || (placementChanged && !isLost));
             hasPlace |= needsPlace;
-            Optional<String> reason = validateInterval(use.name(), asked, stored, view)
+            Optional<String> reason = validateInterval(use.name(), requested, stored, view)
                     .or(() -> needsPlace ? checkStandbyNodeExists(use.name(), view, disks) : Optional.empty())
-                    .or(() -> asked.hasAutomaticFailover() && !stored.hasAutomaticFailover()
+                    .or(() -> requested.hasAutomaticFailover() && !stored.hasAutomaticFailover()
                             ? checkManagersForFailover(view)
                             : Optional.empty());
             if (reason.isPresent()) {
@@ -93,8 +93,8 @@ final class StandbyChecks {
                         .orElse(TaskSpec.Resources.NONE));
     }
 
-    private static Optional<String> validateInterval(String name, VolumeSettings asked, VolumeSettings stored, View view) {
-        Duration interval = asked.standbyInterval().orElseThrow();
+    private static Optional<String> validateInterval(String name, VolumeSettings requested, VolumeSettings stored, View view) {
+        Duration interval = requested.standbyInterval().orElseThrow();
         if (stored.standbyInterval()
                 .filter(before -> before.compareTo(interval) <= 0)
                 .isPresent()) {
@@ -141,14 +141,14 @@ final class StandbyChecks {
 
     private static Optional<String> checkManagersForFailover(View view) {
         long managers = view.nodes().all().stream().filter(Node::isManager).count();
-        return managers >= LEAST_MANAGERS
+        return managers >= AUTO_FAILOVER_MANAGERS_MIN
                 ? Optional.empty()
                 : Optional.of(
                         "%s=auto needs three managers, so that two can decide when one is lost, and the swarm has %d: %srun `docker node promote NODE`, or remove the label"
                                 .formatted(
-                                        Label.VOLUME_TAKEOVER,
+                                        Label.VOLUME_FAILOVER,
                                         managers,
-                                        view.nodes().size() < LEAST_MANAGERS ? "add a node and " : ""));
+                                        view.nodes().size() < AUTO_FAILOVER_MANAGERS_MIN ? "add a node and " : ""));
     }
 
     /// Warns if the operator's choice of nodes leaves a service's volumes without a standby.
@@ -174,13 +174,13 @@ final class StandbyChecks {
         List<VolumeUse> uses = mountsWithStandby(service);
         for (VolumeUse use : uses) {
             VolumeSettings settings = VolumeSettings.of(use.labels());
-            Duration usual = settings.standbyInterval().orElseThrow().plusMinutes(1);
+            Duration expectedLoss = settings.standbyInterval().orElseThrow().plusMinutes(1);
             settings.settings()
-                    .find(Label.VOLUME_TAKEOVER_LOSS)
-                    .filter(loss -> loss.compareTo(usual) < 0)
+                    .find(Label.VOLUME_FAILOVER_LOSS)
+                    .filter(loss -> loss.compareTo(expectedLoss) < 0)
                     .ifPresent(_ -> warnings.add(
                             "the standby of volume %s may lack %d s of writes when the fence lets it take over, and then waits for you: raise %s"
-                                    .formatted(use.name(), usual.toSeconds(), Label.VOLUME_TAKEOVER_LOSS)));
+                                    .formatted(use.name(), expectedLoss.toSeconds(), Label.VOLUME_FAILOVER_LOSS)));
         }
         if (!uses.isEmpty()) {
             Transfers.writtenPaths(service)

@@ -61,17 +61,17 @@ final class UserControl {
     }
 
     /// An object that is gone passes, because its command then fails by itself.
-    static Optional<String> authorize(Command.OfUser asked, Turn turn, UnclaimedVolumes unclaimed) {
+    static Optional<String> authorize(Command.OfUser userCommand, Turn turn, UnclaimedVolumes unclaimed) {
         View view = turn.view();
         Optional<User> user = view.users()
-                .find(asked.user())
+                .find(userCommand.user())
                 .filter(stored -> stored.refusal(turn.wallTime()).isEmpty());
         if (user.isEmpty()) {
             return Optional.of("this user's key is no longer valid");
         }
         var deployer = new Deployer(user.get(), view);
         var grants = new GrantChecks(deployer);
-        return switch (asked.command()) {
+        return switch (userCommand.command()) {
             case Command.CreateService create -> deployer.refusalToCreate(create.id(), create.spec(), unclaimed);
             case Command.UpdateService update ->
                 view.services()
@@ -123,8 +123,8 @@ final class UserControl {
     }
 
     /// Notes on a new secret that a deployer has chosen its content.
-    static Response markDeployerSecret(Command.OfUser asked, Response response, Turn turn) {
-        if (asked.command() instanceof Command.CreateSecret create && response instanceof Response.Done) {
+    static Response markDeployerSecret(Command.OfUser userCommand, Response response, Turn turn) {
+        if (userCommand.command() instanceof Command.CreateSecret create && response instanceof Response.Done) {
             turn.view().secrets().find(create.id()).map(Secret::markCreatedByDeployer).ifPresent(turn::put);
         }
         return response;

@@ -53,7 +53,7 @@ final class VolumeControl {
             case VolumeRequest.BackUp backup -> backUp(volume, backup, turn);
             case VolumeRequest.Adopt adopt -> adopt(volume, adopt, turn);
             case VolumeRequest.Verify verify -> verifyBackup(volume, verify, turn);
-            case VolumeRequest.TakeOver takeover -> requestFailover(volume, takeover, turn);
+            case VolumeRequest.TakeOver failover -> requestFailover(volume, failover, turn);
             case VolumeRequest.Cancel _ -> cancel(volume, turn);
             case VolumeRequest.Forget(long epoch) -> forget(volume, epoch, turn);
             case VolumeRequest.Carried(Id<Node> node, boolean isBack) ->
@@ -136,7 +136,7 @@ final class VolumeControl {
         VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
         List<Volume> moving = Transfers.volumesToMove(group, move.target(), view);
         Optional<String> reason = Stream.concat(Stream.of(volume), moving.stream())
-                .flatMap(each -> Transfers.obstacle(each, view).stream())
+                .flatMap(candidate -> Transfers.obstacle(candidate, view).stream())
                 .findFirst()
                 .or(() -> volume.isOwnedBy(move.target())
                         ? Optional.of("volume %s is on %s already"
@@ -211,15 +211,15 @@ final class VolumeControl {
     /// @param sources the backups, by the names of the volumes, which all change in one entry of the log
     private record Replacement(String id, Optional<Id<Node>> target, Map<String, Volume.RestoreSource> sources) {}
 
-    private static Response startReplacement(Volume volume, Replacement asked, Turn turn) {
+    private static Response startReplacement(Volume volume, Replacement replacement, Turn turn) {
         View view = turn.view();
-        if (isAlreadyStarted(volume, asked.id())) {
-            return startedResponse(asked.id());
+        if (isAlreadyStarted(volume, replacement.id())) {
+            return startedResponse(replacement.id());
         }
-        for (var each : asked.sources().entrySet()) {
-            String name = each.getKey();
+        for (var entry : replacement.sources().entrySet()) {
+            String name = entry.getKey();
             if (!VolumeUse.isValidName(name)
-                    || !VolumeUse.isValidName(each.getValue().volume())
+                    || !VolumeUse.isValidName(entry.getValue().volume())
                     || name.length() > VolumeChecks.NAME_CHARACTERS_MAX) {
                 return new Response.Refused(
                         "\"%s\" is no name for a volume: use 2 to 200 of [a-zA-Z0-9_.-]".formatted(name));
@@ -233,8 +233,8 @@ final class VolumeControl {
             }
         }
         VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
-        Optional<Node> target = asked.target().isPresent()
-                ? asked.target().flatMap(view.nodes()::find)
+        Optional<Node> target = replacement.target().isPresent()
+                ? replacement.target().flatMap(view.nodes()::find)
                 : volume.owner()
                         .flatMap(view.nodes()::find)
                         .filter(Filters::acceptsTasks)
@@ -253,34 +253,34 @@ final class VolumeControl {
         if (reason.isPresent()) {
             return new Response.Conflict(reason.get());
         }
-        asked.sources()
+        replacement.sources()
                 .forEach((name, source) -> turn.put(findOrCreate(name, turn)
                         .withTransfer(
-                                Volume.Transfer.start(asked.id(), target.get().id(), Optional.of(source)))));
-        return startedResponse(asked.id());
+                                Volume.Transfer.start(replacement.id(), target.get().id(), Optional.of(source)))));
+        return startedResponse(replacement.id());
     }
 
     private static Response backUp(Volume volume, VolumeRequest.BackUp backup, Turn turn) {
-        var asked = new BackupRuns.RunRequest(backup.id(), backup.repository(), Optional.empty(), backup.acceptsSize());
-        return startBackupRun(volume, asked, turn);
+        var request = new BackupRuns.RunRequest(backup.id(), backup.repository(), Optional.empty(), backup.acceptsSize());
+        return startBackupRun(volume, request, turn);
     }
 
     private static Response verifyBackup(Volume volume, VolumeRequest.Verify verify, Turn turn) {
-        var asked = new BackupRuns.RunRequest(verify.id(), verify.repository(), Optional.of(verify.command()), false);
-        return startBackupRun(volume, asked, turn);
+        var request = new BackupRuns.RunRequest(verify.id(), verify.repository(), Optional.of(verify.command()), false);
+        return startBackupRun(volume, request, turn);
     }
 
-    private static Response startBackupRun(Volume volume, BackupRuns.RunRequest asked, Turn turn) {
-        if (isAlreadyStarted(volume, asked.id())) {
-            return startedResponse(asked.id());
+    private static Response startBackupRun(Volume volume, BackupRuns.RunRequest request, Turn turn) {
+        if (isAlreadyStarted(volume, request.id())) {
+            return startedResponse(request.id());
         }
-        if (BackupRuns.findRepository(asked.repository(), volume, turn.view()).isEmpty()) {
+        if (BackupRuns.findRepository(request.repository(), volume, turn.view()).isEmpty()) {
             return new Response.Refused(
-                    BackupRuns.missingRepositoryMessage(asked.repository(), volume, asked.check().isEmpty() ? "--to" : "--from"));
+                    BackupRuns.missingRepositoryMessage(request.repository(), volume, request.check().isEmpty() ? "--to" : "--from"));
         }
-        return BackupRuns.begin(volume, asked, turn)
+        return BackupRuns.begin(volume, request, turn)
                 .<Response>map(Response.Conflict::new)
-                .orElseGet(() -> startedResponse(asked.id()));
+                .orElseGet(() -> startedResponse(request.id()));
     }
 
     private static Response cancel(Volume volume, Turn turn) {
@@ -300,19 +300,19 @@ final class VolumeControl {
         return Responses.success(volume.id());
     }
 
-    private static Response requestFailover(Volume volume, VolumeRequest.TakeOver takeover, Turn turn) {
-        if (isAlreadyStarted(volume, takeover.id())) {
-            return startedResponse(takeover.id());
+    private static Response requestFailover(Volume volume, VolumeRequest.TakeOver failover, Turn turn) {
+        if (isAlreadyStarted(volume, failover.id())) {
+            return startedResponse(failover.id());
         }
-        if (volume.home().epoch() != takeover.epoch()) {
+        if (volume.home().epoch() != failover.epoch()) {
             return staleEpochResponse(volume);
         }
         Optional<String> reason = Failovers.validateManualFailover(volume, turn.view());
         if (reason.isPresent()) {
             return new Response.Conflict(reason.get());
         }
-        Failovers.startManualFailover(StandbyGroup.of(volume, turn.view()).orElseThrow(), takeover.id(), turn);
-        return startedResponse(takeover.id());
+        Failovers.startManualFailover(StandbyGroup.of(volume, turn.view()).orElseThrow(), failover.id(), turn);
+        return startedResponse(failover.id());
     }
 
     private static Response staleEpochResponse(Volume volume) {

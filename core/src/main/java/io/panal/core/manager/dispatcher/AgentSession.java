@@ -17,25 +17,25 @@ import java.util.TreeSet;
 final class AgentSession {
     private static final int POSTPONEMENTS_MAX = 3;
 
-    private static final int UNACKNOWLEDGED_MOST = 64;
+    private static final int UNACKNOWLEDGED_GENERATIONS_MAX = 64;
 
     private final ManagerEvent.SessionOpened opened;
-    private Optional<Assignments> told = Optional.empty();
+    private Optional<Assignments> lastSent = Optional.empty();
     private final TaskOrders tasks;
     private final VolumeOrders volumes;
     private int postponements;
 
     /// The node gets no further orders before this time.
-    private Instant restsUntil = Instant.EPOCH;
+    private Instant throttledUntil = Instant.EPOCH;
 
-    private Optional<Instant> stale = Optional.of(Instant.EPOCH);
+    private Optional<Instant> staleAt = Optional.of(Instant.EPOCH);
     /// The version of the state that the node's orders match.
     private long version = -1;
     /// The generations with network changes that the node has not acknowledged, each with the version of the state
     /// before it.
     private final NavigableMap<Long, Long> unacknowledged = new TreeMap<>();
     /// The node's tasks that should stop and get no new connections from any node, and since when.
-    private final NavigableMap<Id<Task>, Instant> outSince = new TreeMap<>();
+    private final NavigableMap<Id<Task>, Instant> drainedSince = new TreeMap<>();
 
     AgentSession(ManagerEvent.SessionOpened opened) {
         this.opened = opened;
@@ -71,17 +71,17 @@ final class AgentSession {
     /// @param latest the version of the state before the change
     void markStale(long latest) {
         version = ordersVersion(latest);
-        stale = Optional.of(Instant.EPOCH);
+        staleAt = Optional.of(Instant.EPOCH);
     }
 
     /// There is nothing to send before the state changes.
     void awaitRegistration() {
-        stale = Optional.empty();
+        staleAt = Optional.empty();
     }
 
     /// Orders that no change has marked as stale match the latest version too.
     private long ordersVersion(long latest) {
-        return told.isPresent() && stale.filter(Instant.EPOCH::equals).isEmpty() ? Math.max(version, latest) : version;
+        return lastSent.isPresent() && staleAt.filter(Instant.EPOCH::equals).isEmpty() ? Math.max(version, latest) : version;
     }
 
     void onAcknowledged(long generation) {
@@ -100,44 +100,44 @@ final class AgentSession {
     /// The node's tasks that should stop but may still get new connections.
     Set<Id<Task>> undrainedTasks() {
         Set<Id<Task>> awaited = new TreeSet<>(tasks.drainingTasks());
-        awaited.removeAll(outSince.keySet());
+        awaited.removeAll(drainedSince.keySet());
         return awaited;
     }
 
     /// @param now when the leader noticed that the task gets no new connections
     /// @return since when it gets none
     Instant markDrained(Id<Task> task, Instant now) {
-        return outSince.computeIfAbsent(task, _ -> now);
+        return drainedSince.computeIfAbsent(task, _ -> now);
     }
 
-    void onClockJumped(Duration by) {
-        outSince.replaceAll((_, since) -> since.plus(by));
+    void onClockJumped(Duration offset) {
+        drainedSince.replaceAll((_, since) -> since.plus(offset));
     }
 
     /// When to compute the orders: now, later, or only after another event (empty).
     Optional<Instant> dueAt() {
-        return stale.map(at -> at.isAfter(restsUntil) ? at : restsUntil);
+        return staleAt.map(at -> at.isAfter(throttledUntil) ? at : throttledUntil);
     }
 
     void throttleUntil(Instant until) {
-        restsUntil = until;
+        throttledUntil = until;
     }
 
     /// @return the orders to send, with the next generation; empty if nothing has changed
-    Optional<Assignments> nextOrders(Assignments desired, long state) {
-        version = ordersVersion(state);
-        stale = tasks.nextStop();
+    Optional<Assignments> nextOrders(Assignments desired, long stateVersion) {
+        version = ordersVersion(stateVersion);
+        staleAt = tasks.nextStop();
         postponements = 0;
-        outSince.keySet().retainAll(tasks.drainingTasks());
+        drainedSince.keySet().retainAll(tasks.drainingTasks());
         // The network can contain thousands of services, so it is compared only once.
         boolean isSameNetwork =
-                told.map(Assignments::network).filter(desired.network()::equals).isPresent();
-        if (isSameNetwork && told.filter(previous -> equalsExceptNetwork(previous, desired)).isPresent()) {
-            version = state;
+                lastSent.map(Assignments::network).filter(desired.network()::equals).isPresent();
+        if (isSameNetwork && lastSent.filter(previous -> equalsExceptNetwork(previous, desired)).isPresent()) {
+            version = stateVersion;
             return Optional.empty();
         }
         Assignments next = new Assignments(
-                told.map(Assignments::generation).orElse(0L) + 1,
+                lastSent.map(Assignments::generation).orElse(0L) + 1,
                 desired.tasks(),
                 desired.volumes(),
                 desired.network(),
@@ -151,16 +151,16 @@ final class AgentSession {
         if (!isSameNetwork) {
             expectAcknowledgement(next.generation());
         }
-        version = state;
-        told = Optional.of(next);
+        version = stateVersion;
+        lastSent = Optional.of(next);
 
-        return told;
+        return lastSent;
     }
 
     /// If a node does not acknowledge anything for a long time, only the first and the last generation are kept.
     private void expectAcknowledgement(long generation) {
         long before = version;
-        if (unacknowledged.size() >= UNACKNOWLEDGED_MOST) {
+        if (unacknowledged.size() >= UNACKNOWLEDGED_GENERATIONS_MAX) {
             before = unacknowledged.pollLastEntry().getValue();
         }
         unacknowledged.put(generation, before);

@@ -24,7 +24,7 @@ final class ConnectionDraining {
     private final Endpoints endpoints;
     private final Map<Id<Node>, AgentSession> sessions;
     private final Limits limits;
-    private final NavigableMap<Id<Network>, Long> followed = new TreeMap<>();
+    private final NavigableMap<Id<Network>, Long> appliedVersions = new TreeMap<>();
 
     /// For one state and its acknowledgements. Create a new instance for each use.
     ConnectionDraining(View view, Endpoints endpoints, Map<Id<Node>, AgentSession> sessions, Limits limits) {
@@ -55,7 +55,7 @@ final class ConnectionDraining {
 
     /// The version of the state that the kernels of all nodes in a network match.
     private long appliedVersion(Network network) {
-        return followed.computeIfAbsent(
+        return appliedVersions.computeIfAbsent(
                 network.id(),
                 _ -> endpoints.nodesOf(network, view).stream()
                         .filter(this::isReady)

@@ -15,27 +15,27 @@ final class DeadHosts {
     /// If several hosts were asked and none answers any more, this host has probably lost its own connection. Then
     /// no host counts as dead, and missed heartbeats decide.
     ///
-    /// @param ago how long ago each host's kernel last answered
-    /// @param silence the time after which a silent host counts as dead
-    static List<Id<Node>> findDead(Map<Id<Node>, Duration> ago, View view, Duration silence) {
-        Map<Id<Node>, Duration> asked = new TreeMap<>(ago);
-        asked.keySet()
+    /// @param sinceLastResponse how long ago each host's kernel last answered
+    /// @param timeout the time after which a silent host counts as dead
+    static List<Id<Node>> findDead(Map<Id<Node>, Duration> sinceLastResponse, View view, Duration timeout) {
+        Map<Id<Node>, Duration> probed = new TreeMap<>(sinceLastResponse);
+        probed.keySet()
                 .removeIf(id -> view.nodes()
                         .find(id)
                         .filter(node -> node.status().state() != Node.State.DOWN)
                         .isEmpty());
-        Duration recently = silence.dividedBy(2);
-        boolean isHeard = asked.size() == 1 || asked.values().stream().anyMatch(each -> each.compareTo(recently) < 0);
-        return asked.entrySet().stream()
-                .filter(each -> isHeard && each.getValue().compareTo(silence) >= 0)
+        Duration recently = timeout.dividedBy(2);
+        boolean isLeaderConnected = probed.size() == 1 || probed.values().stream().anyMatch(age -> age.compareTo(recently) < 0);
+        return probed.entrySet().stream()
+                .filter(entry -> isLeaderConnected && entry.getValue().compareTo(timeout) >= 0)
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     /// The hosts that are halfway to counting as dead.
-    static List<Id<Node>> findSuspected(Map<Id<Node>, Duration> ago, Duration silence) {
-        return ago.entrySet().stream()
-                .filter(each -> each.getValue().compareTo(silence.dividedBy(2)) >= 0)
+    static List<Id<Node>> findSuspected(Map<Id<Node>, Duration> sinceLastResponse, Duration timeout) {
+        return sinceLastResponse.entrySet().stream()
+                .filter(entry -> entry.getValue().compareTo(timeout.dividedBy(2)) >= 0)
                 .map(Map.Entry::getKey)
                 .toList();
     }

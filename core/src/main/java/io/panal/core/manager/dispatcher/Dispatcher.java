@@ -55,17 +55,17 @@ public final class Dispatcher {
             Map<Id<Node>, Set<Id<Volume>>> volumes,
             boolean everyNode) {}
 
-    private static final String SILENT = "heartbeat failure";
-    private static final String STOPPED = "its daemon was stopped";
+    private static final String HEARTBEAT_FAILURE_MESSAGE = "heartbeat failure";
+    private static final String DAEMON_STOPPED_MESSAGE = "its daemon was stopped";
 
     /// A new leader allows this time for each node's TLS handshake and reports, because all nodes connect at
     /// once. It exceeds the default of three heartbeats from 500 nodes on.
-    private static final Duration RECONNECT_TIME = Duration.ofMillis(30);
+    private static final Duration RECONNECT_TIME_PER_NODE = Duration.ofMillis(30);
 
     /// Factor by which the time to reconnect may grow while nodes are still connecting.
-    private static final int RECONNECTION_EXTENDED = 4;
+    private static final int RECONNECT_EXTENSION_FACTOR = 4;
 
-    private static final Duration COSTLY_ORDERS = Duration.ofMillis(40);
+    private static final Duration ORDERS_CPU_BUDGET = Duration.ofMillis(40);
     private static final Duration SPACING_PER_ORDER = Duration.ofNanos(100_000);
     private static final int SPACED_ORDERS_MAX = 3_000;
 
@@ -76,24 +76,24 @@ public final class Dispatcher {
     private final LinkedHashSet<Id<Node>> postponed = new LinkedHashSet<>();
 
     /// Nodes with tasks that stop when other nodes have acknowledged their orders.
-    private final NavigableSet<Id<Node>> awaiting = new TreeSet<>();
+    private final NavigableSet<Id<Node>> nodesWithDrainingTasks = new TreeSet<>();
 
-    private final Map<Id<Node>, Instant> lastHeard = new LinkedHashMap<>();
+    private final Map<Id<Node>, Instant> lastContact = new LinkedHashMap<>();
     /// Nodes whose hosts are dead, according to the last event about their kernels.
     private final NavigableSet<Id<Node>> dead = new TreeSet<>();
     /// Nodes whose kernels have missed some answers, and which have sent nothing since.
-    private final NavigableSet<Id<Node>> quiet = new TreeSet<>();
+    private final NavigableSet<Id<Node>> suspected = new TreeSet<>();
 
     private final Inbox inbox = new Inbox();
     private final LeaseGrants leases;
     private final Liveness liveness;
     private final UnclaimedVolumes unclaimed = new UnclaimedVolumes();
-    private final List<ManagerEffect> partings = new ArrayList<>();
+    private final List<ManagerEffect> pendingSessionEnds = new ArrayList<>();
     private final Quarantine quarantine = new Quarantine();
     private final Endpoints endpoints = new Endpoints(quarantine);
     private final HostChecklists checklists = new HostChecklists(quarantine);
-    private Instant watched;
-    private Instant resumed;
+    private Instant lastStallCheck;
+    private Instant activeSince;
     private Instant stallEndedAt = Instant.EPOCH;
     private Instant lastArrival = Instant.EPOCH;
     private ClockJumps jumps = ClockJumps.NONE;
@@ -105,48 +105,48 @@ public final class Dispatcher {
     /// The version of the last state for which all affected nodes were marked.
     private long version = -1;
     /// Before this time no node can be overdue or orphaned, so there is no need to check.
-    private Instant calmUntil = Instant.EPOCH;
+    private Instant nextTimeoutCheck = Instant.EPOCH;
 
-    /// @param began when this node became the leader; nodes count as silent from then on at the earliest
-    public Dispatcher(Limits limits, Instant began) {
-        this(limits, began, Liveness.none());
+    /// @param termStart when this node became the leader; nodes count as silent from then on at the earliest
+    public Dispatcher(Limits limits, Instant termStart) {
+        this(limits, termStart, Liveness.none());
     }
 
-    public Dispatcher(Limits limits, Instant began, Liveness liveness) {
+    public Dispatcher(Limits limits, Instant termStart, Liveness liveness) {
         this.liveness = liveness;
         this.leases = new LeaseGrants(liveness);
         this.limits = limits;
-        this.watched = began;
-        this.resumed = began;
+        this.lastStallCheck = termStart;
+        this.activeSince = termStart;
     }
 
     /// Callers must call this at least once in each heartbeat period. After a longer pause, for example because
     /// this process was suspended, nodes do not count as silent for the time of the pause.
     public void detectStall(View view, Instant now) {
-        if (watched.plus(Orders.heartbeatPeriod(view).multipliedBy(2)).isBefore(now)) {
-            resumed = now;
+        if (lastStallCheck.plus(Orders.heartbeatPeriod(view).multipliedBy(2)).isBefore(now)) {
+            activeSince = now;
             stallEndedAt = now;
         }
-        watched = now;
+        lastStallCheck = now;
     }
 
     /// Adjusts all times after a jump of the leader's time.
     ///
-    /// @param all the last jumps
-    public void onClockJumped(Duration by, ClockJumps all) {
-        watched = watched.plus(by);
-        resumed = resumed.plus(by);
-        stallEndedAt = stallEndedAt.plus(by);
-        lastArrival = lastArrival.plus(by);
-        lastHeard.replaceAll((_, heard) -> heard.plus(by));
-        sessions.values().forEach(session -> session.onClockJumped(by));
-        leases.onClockJumped(by);
-        jumps = all;
-        calmUntil = Instant.EPOCH;
+    /// @param recentJumps the last jumps
+    public void onClockJumped(Duration offset, ClockJumps recentJumps) {
+        lastStallCheck = lastStallCheck.plus(offset);
+        activeSince = activeSince.plus(offset);
+        stallEndedAt = stallEndedAt.plus(offset);
+        lastArrival = lastArrival.plus(offset);
+        lastContact.replaceAll((_, contact) -> contact.plus(offset));
+        sessions.values().forEach(session -> session.onClockJumped(offset));
+        leases.onClockJumped(offset);
+        jumps = recentJumps;
+        nextTimeoutCheck = Instant.EPOCH;
     }
 
     public void onSessionOpened(SessionOpened event, Instant now) {
-        if (!lastHeard.containsKey(event.node())) {
+        if (!lastContact.containsKey(event.node())) {
             lastArrival = now;
         }
         sessions.put(event.node(), new AgentSession(event));
@@ -156,17 +156,17 @@ public final class Dispatcher {
     }
 
     private void recordContact(Id<Node> node, Instant now) {
-        lastHeard.put(node, now);
+        lastContact.put(node, now);
         dead.remove(node);
-        quiet.remove(node);
+        suspected.remove(node);
     }
 
-    /// @param ago how long ago the kernels of other nodes' hosts last answered
-    public void onKernelsResponded(Map<Id<Node>, Duration> ago, View view) {
+    /// @param sinceLastResponse how long ago the kernels of other nodes' hosts last answered
+    public void onKernelsResponded(Map<Id<Node>, Duration> sinceLastResponse, View view) {
         dead.clear();
-        dead.addAll(DeadHosts.findDead(ago, view, limits.kernelTimeout()));
-        quiet.clear();
-        quiet.addAll(DeadHosts.findSuspected(ago, limits.kernelTimeout()));
+        dead.addAll(DeadHosts.findDead(sinceLastResponse, view, limits.kernelTimeout()));
+        suspected.clear();
+        suspected.addAll(DeadHosts.findSuspected(sinceLastResponse, limits.kernelTimeout()));
     }
 
     public void onSessionClosed(Id<Node> node, String session) {
@@ -180,7 +180,7 @@ public final class Dispatcher {
     /// containers continue meanwhile, so it gets twice the time.
     public void onNodePaused(Id<Node> node, String session, View view, Instant now) {
         if (isCurrent(node, session)) {
-            lastHeard.put(node, now.plus(heartbeatTimeout(view)));
+            lastContact.put(node, now.plus(heartbeatTimeout(view)));
         }
     }
 
@@ -201,13 +201,13 @@ public final class Dispatcher {
         recordContact(node, now);
         Optional.ofNullable(sessions.get(node)).ifPresent(open -> open.onAcknowledged(generation));
         ConnectionDraining departures = new ConnectionDraining(view, endpoints, sessions, limits);
-        awaiting.retainAll(sessions.keySet());
-        for (Id<Node> each : awaiting) {
-            Optional.ofNullable(sessions.get(each))
+        nodesWithDrainingTasks.retainAll(sessions.keySet());
+        for (Id<Node> drainingNode : nodesWithDrainingTasks) {
+            Optional.ofNullable(sessions.get(drainingNode))
                     .filter(open -> open.undrainedTasks().stream()
                             .flatMap(task -> view.tasks().find(task).stream())
                             .anyMatch(departures::isDrained))
-                    .ifPresent(open -> markOrdersStale(each, open));
+                    .ifPresent(open -> markOrdersStale(drainingNode, open));
         }
     }
 
@@ -220,7 +220,7 @@ public final class Dispatcher {
         // others' reports.
         while (inbox.queuedWeight() >= limits.waitingReports()) {
             String reason = "%d reports are already waiting: connect again later".formatted(inbox.queuedWeight());
-            inbox.dropLargestBacklog().ifPresent(loudest -> endSession(loudest, reason));
+            inbox.dropLargestBacklog().ifPresent(busiest -> endSession(busiest, reason));
         }
         if (isCurrent(event.node(), event.session())) {
             inbox.add(event);
@@ -265,15 +265,15 @@ public final class Dispatcher {
     ///
     /// @return whether there were any
     public boolean endSessionsOfFailedTurn(Throwable failure) {
-        NavigableSet<Id<Node>> speakers = inbox.dropUncommitted();
-        speakers.forEach(node -> endSessionAfterFailure(node, failure));
-        return !speakers.isEmpty();
+        NavigableSet<Id<Node>> senders = inbox.dropUncommitted();
+        senders.forEach(node -> endSessionAfterFailure(node, failure));
+        return !senders.isEmpty();
     }
 
     private void endSession(Id<Node> node, String reason) {
         Optional.ofNullable(sessions.remove(node))
                 .map(session -> new ManagerEffect.EndSession(node, session.sessionId(), reason))
-                .ifPresent(partings::add);
+                .ifPresent(pendingSessionEnds::add);
     }
 
     public boolean isCurrent(Id<Node> node, String session) {
@@ -289,7 +289,7 @@ public final class Dispatcher {
     /// Adds reports to the draft, and marks silent nodes as down.
     public void reconcile(Turn turn) {
         turn.recordStallEnd(stallEndedAt);
-        turn.setReachableNodes(node -> sessions.containsKey(node) && !quiet.contains(node));
+        turn.setReachableNodes(node -> sessions.containsKey(node) && !suspected.contains(node));
         if (followsPlannedStop.isEmpty()) {
             followsPlannedStop =
                     Optional.of(turn.draft().base().managers().stream().anyMatch(Node::isInPlannedStop));
@@ -297,15 +297,15 @@ public final class Dispatcher {
         inbox.reconcile(turn);
         turn.clearSuspect();
         leases.reconcile(turn);
-        if (!dead.isEmpty() || !calmUntil.isAfter(turn.now())) {
-            lastHeard
+        if (!dead.isEmpty() || !nextTimeoutCheck.isAfter(turn.now())) {
+            lastContact
                     .keySet()
                     .removeIf(known -> !sessions.containsKey(known)
                             && turn.view().nodes().find(known).isEmpty());
             if (applyNodeTimeouts(turn)) {
                 dead.clear();
             }
-            calmUntil = earliestTimeout(turn.view(), turn.now());
+            nextTimeoutCheck = earliestTimeout(turn.view(), turn.now());
         }
     }
 
@@ -316,9 +316,9 @@ public final class Dispatcher {
     private boolean applyNodeTimeouts(Turn turn) {
         View view = turn.view();
         Duration grace = heartbeatTimeout(view);
-        int most = turn.draft().size() + turn.limits().batchChanges();
+        int draftSizeMax = turn.draft().size() + turn.limits().batchChanges();
         for (Node node : view.nodes().all()) {
-            if (turn.draft().size() >= most) {
+            if (turn.draft().size() >= draftSizeMax) {
                 return false;
             }
             if (!plannedStopEnd(node).isAfter(turn.now())) {
@@ -328,22 +328,22 @@ public final class Dispatcher {
                     turn.put(node.withState(Node.State.DOWN, node.status().message()));
                 }
             } else if (node.isDown()) {
-                orphanTasksIfDue(node, turn, most);
+                orphanTasksIfDue(node, turn, draftSizeMax);
                 recordCertificateExpiry(node, turn);
             } else if (dead.contains(node.id()) || !heartbeatDeadline(node, grace, view).isAfter(turn.now())) {
                 if (creditQueuedHeartbeat(node.id(), grace, turn.now())) {
                     continue;
                 }
-                Node down = node.withState(Node.State.DOWN, node.isInPlannedStop() ? STOPPED : SILENT);
+                Node down = node.withState(Node.State.DOWN, node.isInPlannedStop() ? DAEMON_STOPPED_MESSAGE : HEARTBEAT_FAILURE_MESSAGE);
                 boolean mayHaveStopped = followsPlannedStop.orElse(false)
-                        && !lastHeard.containsKey(node.id())
+                        && !lastContact.containsKey(node.id())
                         && !dead.contains(node.id());
                 turn.put(
                         mayHaveStopped && !node.isInPlannedStop()
-                                ? down.withStopAnnouncedAt(Optional.of(resumed))
+                                ? down.withStopAnnouncedAt(Optional.of(activeSince))
                                 : down);
                 // If the node is alive after all, it opens a new session.
-                endSession(node.id(), SILENT);
+                endSession(node.id(), HEARTBEAT_FAILURE_MESSAGE);
             }
         }
         return true;
@@ -353,7 +353,7 @@ public final class Dispatcher {
     private boolean creditQueuedHeartbeat(Id<Node> node, Duration grace, Instant now) {
         Duration ageMax = dead.contains(node) ? limits.kernelTimeout() : grace;
         Optional<Duration> recent = liveness.heartbeatAge(node).filter(age -> age.compareTo(ageMax) < 0);
-        recent.ifPresent(age -> lastHeard.merge(node, now.minus(age), Dispatcher::later));
+        recent.ifPresent(age -> lastContact.merge(node, now.minus(age), Dispatcher::later));
         return recent.isPresent();
     }
 
@@ -366,7 +366,7 @@ public final class Dispatcher {
         Node.Reason expired = Node.Reason.CERTIFICATE_EXPIRED;
         if (expiry.isPresent() != node.status().hasReason(expired)) {
             turn.put(expiry.map(end -> node.withState(Node.State.DOWN, expired, "its certificate expired at " + end))
-                    .orElseGet(() -> node.withState(Node.State.DOWN, SILENT)));
+                    .orElseGet(() -> node.withState(Node.State.DOWN, HEARTBEAT_FAILURE_MESSAGE)));
         }
     }
 
@@ -378,7 +378,7 @@ public final class Dispatcher {
     /// The last turn's batch may not have been committed, so the next turn processes its reports again.
     public void requeueReports() {
         inbox.requeueUncommitted();
-        calmUntil = Instant.EPOCH;
+        nextTimeoutCheck = Instant.EPOCH;
     }
 
     /// The last turn's reports are too large for an entry of the log. Ends the sessions of the nodes that sent
@@ -392,17 +392,17 @@ public final class Dispatcher {
     }
 
     private Instant heartbeatDeadline(Node node, Duration grace, View view) {
-        Instant heard = lastHeard.get(node.id());
-        Instant since = later(resumed, jumps.toCurrentClock(node.meta().createdAt()));
-        if (heard != null) {
-            return later(heard, since).plus(grace);
+        Instant contact = lastContact.get(node.id());
+        Instant since = later(activeSince, jumps.toCurrentClock(node.meta().createdAt()));
+        if (contact != null) {
+            return later(contact, since).plus(grace);
         }
         // A leader whose daemon restarts has told only itself (see #paused). A dead manager's kernel is silent sooner.
         Duration first = node.isManager() ? grace.multipliedBy(2) : grace;
-        Duration allowed = RECONNECT_TIME.multipliedBy(view.nodes().size());
+        Duration allowed = RECONNECT_TIME_PER_NODE.multipliedBy(view.nodes().size());
         Instant whileOthersArrive =
-                earlier(lastArrival.plus(grace), resumed.plus(allowed.multipliedBy(RECONNECTION_EXTENDED)));
-        return later(since.plus(first), later(resumed.plus(allowed), whileOthersArrive));
+                earlier(lastArrival.plus(grace), activeSince.plus(allowed.multipliedBy(RECONNECT_EXTENSION_FACTOR)));
+        return later(since.plus(first), later(activeSince.plus(allowed), whileOthersArrive));
     }
 
     private static Instant earlier(Instant one, Instant other) {
@@ -423,7 +423,7 @@ public final class Dispatcher {
     private Instant plannedStopEnd(Node node) {
         return node.status()
                 .stopAnnouncedAt()
-                .map(at -> later(jumps.toCurrentClock(at), resumed).plus(Fences.PLANNED_STOP_GRACE))
+                .map(at -> later(jumps.toCurrentClock(at), activeSince).plus(Fences.PLANNED_STOP_GRACE))
                 .orElse(Instant.MAX);
     }
 
@@ -431,13 +431,13 @@ public final class Dispatcher {
         return jumps.toCurrentClock(node.meta().updatedAt()).plus(limits.orphanedAfter());
     }
 
-    /// @param most changes that the draft may have afterwards, not counting guests
-    private void orphanTasksIfDue(Node node, Turn turn, int most) {
+    /// @param draftSizeMax changes that the draft may have afterwards, not counting guests
+    private void orphanTasksIfDue(Node node, Turn turn, int draftSizeMax) {
         if (orphanedAt(node).isAfter(turn.now())) {
             return;
         }
         for (Task task : List.copyOf(turn.view().tasksOn(node.id()))) {
-            if (mayBeOrphaned(task) && turn.draft().size() < most) {
+            if (mayBeOrphaned(task) && turn.draft().size() < draftSizeMax) {
                 turn.put(task.withReportedStatus(TaskStatus.of(
                         turn.now(), TaskState.ORPHANED, "task belonged to a node that was down too long")));
             }
@@ -451,8 +451,8 @@ public final class Dispatcher {
 
     /// When the next node may be overdue or orphaned, or when to call [#detectStall] again.
     public Instant overdueAt(View view) {
-        Instant look = watched.plus(Orders.heartbeatPeriod(view));
-        return calmUntil.isBefore(look) ? calmUntil : look;
+        Instant nextStallCheck = lastStallCheck.plus(Orders.heartbeatPeriod(view));
+        return nextTimeoutCheck.isBefore(nextStallCheck) ? nextTimeoutCheck : nextStallCheck;
     }
 
     /// The earliest time at which a node can be overdue or orphaned, unless it is heard again.
@@ -481,16 +481,16 @@ public final class Dispatcher {
     }
 
     /// Marks the nodes whose orders may have changed.
-    public void invalidateOrders(Invalidation concern, View view) {
-        markOrdersStale(endpoints.applyChanges(concern.networks(), view));
-        concern.nodes()
+    public void invalidateOrders(Invalidation invalidation, View view) {
+        markOrdersStale(endpoints.applyChanges(invalidation.networks(), view));
+        invalidation.nodes()
                 .forEach((node, tasks) -> Optional.ofNullable(sessions.get(node))
                         .ifPresent(session -> {
                             session.tasks().invalidate(tasks);
-                            session.volumes().invalidate(concern.volumes().getOrDefault(node, Set.of()));
+                            session.volumes().invalidate(invalidation.volumes().getOrDefault(node, Set.of()));
                             markOrdersStale(node, session);
                         }));
-        if (concern.everyNode()) {
+        if (invalidation.everyNode()) {
             endpoints.invalidateShared();
             checklists.invalidate();
             sessions.forEach(this::markOrdersStale);
@@ -522,8 +522,8 @@ public final class Dispatcher {
     ///
     /// After a node whose orders were costly, the other nodes get theirs at the next call.
     public List<ManagerEffect> dispatchOrders(View view, Instant now, CpuClock clock) {
-        List<ManagerEffect> effects = new ArrayList<>(partings);
-        partings.clear();
+        List<ManagerEffect> effects = new ArrayList<>(pendingSessionEnds);
+        pendingSessionEnds.clear();
         if (queue.earliestDueAt().filter(at -> !at.isAfter(now)).isEmpty()) {
             return effects;
         }
@@ -571,7 +571,7 @@ public final class Dispatcher {
             session.awaitRegistration();
             return Optional.empty();
         }
-        Duration end = clock.read().plus(COSTLY_ORDERS);
+        Duration end = clock.read().plus(ORDERS_CPU_BUDGET);
         // Each part of the orders is kept, so after a costly part the rest can wait for the next event.
         BooleanSupplier mustPause = () -> clock.read().compareTo(end) >= 0 && session.tryPostpone();
         List<VolumeOrder> volumes = session.volumes().update(common);
@@ -580,9 +580,9 @@ public final class Dispatcher {
         }
         session.tasks().update(common, moment.now(), task -> departures.stopTime(task, session, moment));
         if (session.tasks().drainingTasks().isEmpty()) {
-            awaiting.remove(id);
+            nodesWithDrainingTasks.remove(id);
         } else {
-            awaiting.add(id);
+            nodesWithDrainingTasks.add(id);
         }
         if (mustPause.getAsBoolean()) {
             return Optional.empty();

@@ -40,97 +40,97 @@ final class Inbox {
     /// The texts of a usual report fit into this; a larger one counts as several.
     private static final int REPORT_BYTES = 256;
 
-    private final NavigableMap<Id<Node>, SessionOpened> arrivals = new TreeMap<>();
+    private final NavigableMap<Id<Node>, SessionOpened> registrations = new TreeMap<>();
     private final Deque<Reported> reports = new ArrayDeque<>();
-    private final List<SessionOpened> arrivalsTaken = new ArrayList<>();
-    private final List<Reported> reportsTaken = new ArrayList<>();
-    private final NavigableMap<Id<Node>, List<VolumeReports.Report>> volumes = new TreeMap<>();
-    private final NavigableMap<Id<Node>, List<VolumeReports.Report>> volumesTaken = new TreeMap<>();
-    private int waiting;
+    private final List<SessionOpened> uncommittedRegistrations = new ArrayList<>();
+    private final List<Reported> uncommittedReports = new ArrayList<>();
+    private final NavigableMap<Id<Node>, List<VolumeReports.Report>> volumeReports = new TreeMap<>();
+    private final NavigableMap<Id<Node>, List<VolumeReports.Report>> uncommittedVolumeReports = new TreeMap<>();
+    private int queuedWeight;
 
     /// Replaces the node's former reports about volumes.
     void add(Id<Node> node, List<VolumeReports.Report> latest) {
-        volumes.put(node, latest);
+        volumeReports.put(node, latest);
     }
 
     void add(SessionOpened arrival) {
-        arrivals.put(arrival.node(), arrival);
+        registrations.put(arrival.node(), arrival);
     }
 
-    void add(Reported heard) {
-        if (!heard.reports().isEmpty()) {
-            reports.add(heard);
-            waiting += weight(heard);
+    void add(Reported event) {
+        if (!event.reports().isEmpty()) {
+            reports.add(event);
+            queuedWeight += weight(event);
         }
     }
 
-    private static int weight(Reported heard) {
-        return heard.reports().stream()
+    private static int weight(Reported event) {
+        return event.reports().stream()
                 .mapToInt(report -> Math.toIntExact(Math.ceilDiv(report.bytes(), REPORT_BYTES)))
                 .sum();
     }
 
     /// The number of waiting reports; a large one counts as several.
     int queuedWeight() {
-        return waiting;
+        return queuedWeight;
     }
 
     boolean isEmpty() {
-        return arrivals.isEmpty() && reports.isEmpty() && volumes.isEmpty();
+        return registrations.isEmpty() && reports.isEmpty() && volumeReports.isEmpty();
     }
 
     /// Adds as many reports to the draft as the turn has room for.
     void reconcile(Turn turn) {
         onCommitted();
-        while (!arrivals.isEmpty() && !turn.isFull()) {
-            SessionOpened arrival = arrivals.pollFirstEntry().getValue();
-            arrivalsTaken.add(arrival);
+        while (!registrations.isEmpty() && !turn.isFull()) {
+            SessionOpened arrival = registrations.pollFirstEntry().getValue();
+            uncommittedRegistrations.add(arrival);
             turn.setSuspect(new Turn.Suspect.OfNode(arrival.node()));
             register(arrival, turn);
         }
-        while (!volumes.isEmpty() && !turn.isFull()) {
-            var latest = volumes.firstEntry();
+        while (!volumeReports.isEmpty() && !turn.isFull()) {
+            var latest = volumeReports.firstEntry();
             turn.setSuspect(new Turn.Suspect.OfNode(latest.getKey()));
             if (VolumeReportHandler.apply(latest.getKey(), latest.getValue(), turn)) {
-                volumes.remove(latest.getKey());
+                volumeReports.remove(latest.getKey());
             }
-            volumesTaken.put(latest.getKey(), latest.getValue());
+            uncommittedVolumeReports.put(latest.getKey(), latest.getValue());
         }
-        var seen = new UpdatedTasks(turn.view(), new LinkedHashMap<>());
+        var tasks = new UpdatedTasks(turn.view(), new LinkedHashMap<>());
         while (!reports.isEmpty() && !turn.isFull()) {
-            Reported heard = reports.element();
-            turn.setSuspect(new Turn.Suspect.OfNode(heard.node()));
+            Reported event = reports.element();
+            turn.setSuspect(new Turn.Suspect.OfNode(event.node()));
             int taken = 0;
-            while (taken < heard.reports().size() && !turn.isFull()) {
-                applyTaskReport(heard.node(), heard.reports().get(taken++), seen, turn);
+            while (taken < event.reports().size() && !turn.isFull()) {
+                applyTaskReport(event.node(), event.reports().get(taken++), tasks, turn);
             }
             reports.remove();
-            reportsTaken.add(slice(heard, 0, taken));
-            waiting -= weight(reportsTaken.getLast());
-            if (taken < heard.reports().size()) {
-                reports.addFirst(slice(heard, taken, heard.reports().size()));
+            uncommittedReports.add(slice(event, 0, taken));
+            queuedWeight -= weight(uncommittedReports.getLast());
+            if (taken < event.reports().size()) {
+                reports.addFirst(slice(event, taken, event.reports().size()));
             }
         }
     }
 
-    private static Reported slice(Reported heard, int from, int to) {
-        return new Reported(heard.node(), heard.session(), heard.reports().subList(from, to));
+    private static Reported slice(Reported event, int from, int to) {
+        return new Reported(event.node(), event.session(), event.reports().subList(from, to));
     }
 
     /// The last turn's reports are committed.
     void onCommitted() {
-        arrivalsTaken.clear();
-        reportsTaken.clear();
-        volumesTaken.clear();
+        uncommittedRegistrations.clear();
+        uncommittedReports.clear();
+        uncommittedVolumeReports.clear();
     }
 
     /// The last turn's reports may not be committed; the next turn adds them again.
     void requeueUncommitted() {
-        arrivalsTaken.forEach(arrival -> arrivals.putIfAbsent(arrival.node(), arrival));
-        volumesTaken.forEach(volumes::putIfAbsent);
-        for (Reported heard : reportsTaken.reversed()) {
-            reports.addFirst(heard);
-            waiting += weight(heard);
+        uncommittedRegistrations.forEach(arrival -> registrations.putIfAbsent(arrival.node(), arrival));
+        uncommittedVolumeReports.forEach(volumeReports::putIfAbsent);
+        for (Reported event : uncommittedReports.reversed()) {
+            reports.addFirst(event);
+            queuedWeight += weight(event);
         }
         onCommitted();
     }
@@ -139,34 +139,34 @@ final class Inbox {
     ///
     /// @return the nodes that sent them
     NavigableSet<Id<Node>> dropUncommitted() {
-        NavigableSet<Id<Node>> speakers = new TreeSet<>();
-        arrivalsTaken.forEach(arrival -> speakers.add(arrival.node()));
-        speakers.addAll(volumesTaken.keySet());
-        reportsTaken.forEach(heard -> speakers.add(heard.node()));
+        NavigableSet<Id<Node>> senders = new TreeSet<>();
+        uncommittedRegistrations.forEach(arrival -> senders.add(arrival.node()));
+        senders.addAll(uncommittedVolumeReports.keySet());
+        uncommittedReports.forEach(event -> senders.add(event.node()));
         onCommitted();
-        return speakers;
+        return senders;
     }
 
     /// Drops the reports of the node with the most waiting reports.
     ///
     /// @return this node
     Optional<Id<Node>> dropLargestBacklog() {
-        NavigableMap<Id<Node>, Integer> each = new TreeMap<>();
-        reports.forEach(heard -> each.merge(heard.node(), weight(heard), Integer::sum));
-        Optional<Map.Entry<Id<Node>, Integer>> most = each.entrySet().stream().max(Map.Entry.comparingByValue());
-        most.ifPresent(dropped -> {
-            reports.removeIf(heard -> heard.node().equals(dropped.getKey()));
-            waiting -= dropped.getValue();
+        NavigableMap<Id<Node>, Integer> weightByNode = new TreeMap<>();
+        reports.forEach(event -> weightByNode.merge(event.node(), weight(event), Integer::sum));
+        Optional<Map.Entry<Id<Node>, Integer>> largest = weightByNode.entrySet().stream().max(Map.Entry.comparingByValue());
+        largest.ifPresent(dropped -> {
+            reports.removeIf(event -> event.node().equals(dropped.getKey()));
+            queuedWeight -= dropped.getValue();
         });
-        return most.map(Map.Entry::getKey);
+        return largest.map(Map.Entry::getKey);
     }
 
     /// Drops all that waits of a node.
     void drop(Id<Node> node) {
-        arrivals.remove(node);
-        volumes.remove(node);
-        reports.removeIf(heard -> heard.node().equals(node));
-        waiting = reports.stream().mapToInt(Inbox::weight).sum();
+        registrations.remove(node);
+        volumeReports.remove(node);
+        reports.removeIf(event -> event.node().equals(node));
+        queuedWeight = reports.stream().mapToInt(Inbox::weight).sum();
     }
 
     private static void register(SessionOpened arrival, Turn turn) {
@@ -202,13 +202,13 @@ final class Inbox {
                 .anyMatch(service -> view.tasksOn(node.id()).stream()
                         .anyMatch(task -> task.serviceId().equals(service.id())));
         return report.withConditions(report.conditions().stream()
-                .map(said -> new Condition(
-                        said.kind(),
-                        said.subject(),
-                        said.severity(),
-                        said.since(),
-                        said.cause().replace('`', '"'),
-                        Remedy.sanitize(said.cure(), isHosted)))
+                .map(condition -> new Condition(
+                        condition.kind(),
+                        condition.subject(),
+                        condition.severity(),
+                        condition.since(),
+                        condition.cause().replace('`', '"'),
+                        Remedy.sanitize(condition.cure(), isHosted)))
                 .toList());
     }
 
@@ -223,20 +223,20 @@ final class Inbox {
     private static void applyTaskReport(Id<Node> node, Report report, UpdatedTasks tasks, Turn turn) {
         Optional<Task> task = tasks.find(report.task())
                 .filter(stored -> stored.nodeId().filter(node::equals).isPresent() && stored.isAssigned());
-        task.ifPresent(known -> {
-            TaskStatus news = withKnownImage(limitReportedPorts(report.status(), known, tasks.before()), known);
-            Task seen = known.withReportedStatus(clampTimestamp(failIfNotRestartable(news, known, tasks.before()), known, turn.now()));
-            if (!equalsIgnoringTime(seen.status(), known.status())) {
-                tasks.changed().put(seen.id(), seen);
-                turn.put(seen);
+        task.ifPresent(previous -> {
+            TaskStatus status = withKnownImage(limitReportedPorts(report.status(), previous, tasks.before()), previous);
+            Task updated = previous.withReportedStatus(clampTimestamp(failIfNotRestartable(status, previous, tasks.before()), previous, turn.now()));
+            if (!equalsIgnoringTime(updated.status(), previous.status())) {
+                tasks.changed().put(updated.id(), updated);
+                turn.put(updated);
             }
         });
     }
 
     /// A wanted task is shut down only with its host. If it may not be repeated, its work has failed; otherwise a
     /// global service or job would take its node for one without a task.
-    static TaskStatus failIfNotRestartable(TaskStatus news, Task task, View view) {
-        boolean isFinal = news.state() == TaskState.SHUTDOWN
+    static TaskStatus failIfNotRestartable(TaskStatus status, Task task, View view) {
+        boolean isFinal = status.state() == TaskState.SHUTDOWN
                 && task.isDesired()
                 && view.revisionOf(task)
                         .spec()
@@ -245,31 +245,31 @@ final class Inbox {
                         .equals(Optional.of(TaskSpec.RestartPolicy.Condition.NONE));
         return isFinal
                 ? new TaskStatus(
-                        news.timestamp(),
+                        status.timestamp(),
                         TaskState.FAILED,
                         "started",
-                        news.err().isEmpty() ? news.message() : news.err(),
-                        news.reason().or(() -> Optional.of(TaskStatus.Reason.OTHER)),
-                        news.containerStatus(),
-                        news.portStatus(),
-                        news.pull())
-                : news;
+                        status.err().isEmpty() ? status.message() : status.err(),
+                        status.reason().or(() -> Optional.of(TaskStatus.Reason.OTHER)),
+                        status.containerStatus(),
+                        status.portStatus(),
+                        status.pull())
+                : status;
     }
 
     /// A node names a container's image and its local data only until its daemon restarts.
-    private static TaskStatus withKnownImage(TaskStatus news, Task known) {
-        String digest = known.status().imageDigest();
-        return news.containerStatus()
+    private static TaskStatus withKnownImage(TaskStatus status, Task stored) {
+        String digest = stored.status().imageDigest();
+        return status.containerStatus()
                 .map(container -> digest.isEmpty() ? container : container.withImageDigest(digest))
-                .map(container -> known.status().hasLocalData() ? container.withLocalData(true) : container)
-                .map(news::withContainer)
-                .orElse(news);
+                .map(container -> stored.status().hasLocalData() ? container.withLocalData(true) : container)
+                .map(status::withContainer)
+                .orElse(status);
     }
 
     /// Keeps no more ports than the task was ordered to publish: a compromised node could fill the state with them.
-    private static TaskStatus limitReportedPorts(TaskStatus news, Task task, View view) {
-        if (news.portStatus().ports().isEmpty()) {
-            return news;
+    private static TaskStatus limitReportedPorts(TaskStatus status, Task task, View view) {
+        if (status.portStatus().ports().isEmpty()) {
+            return status;
         }
         List<PortConfig> ordered = view.revisions()
                 .find(task.origin().revision())
@@ -277,17 +277,17 @@ final class Inbox {
                 .orElse(List.of());
         int longest =
                 ordered.stream().mapToInt(port -> port.name().length()).max().orElse(0);
-        return news.withPorts(news.portStatus().ports().stream()
+        return status.withPorts(status.portStatus().ports().stream()
                 .filter(port -> port.name().length() <= longest)
                 .limit(ordered.size())
                 .toList());
     }
 
     /// A node's clock may be wrong. Limits the report's time to between the last known report and now.
-    private static TaskStatus clampTimestamp(TaskStatus news, Task known, Instant now) {
-        Instant earliest = known.status().timestamp();
-        Instant told = news.timestamp().isBefore(earliest) ? earliest : news.timestamp();
-        return news.observedAt(told.isAfter(now) ? now : told);
+    private static TaskStatus clampTimestamp(TaskStatus status, Task stored, Instant now) {
+        Instant earliest = stored.status().timestamp();
+        Instant timestamp = status.timestamp().isBefore(earliest) ? earliest : status.timestamp();
+        return status.observedAt(timestamp.isAfter(now) ? now : timestamp);
     }
 
     /// Whether two reports differ only in their time, so that the second one is redundant.

@@ -36,11 +36,11 @@ public final class LeaseGrants {
     private static final Duration ELECTION_CREDIT_MAX = Duration.ofSeconds(6);
 
     private final NavigableMap<Id<Node>, ManagerEvent.LeasesRequested> requests = new TreeMap<>();
-    private final NavigableMap<Id<Task>, LeaseEnd> ends = new TreeMap<>();
-    private final List<ManagerEffect> unconfirmed = new ArrayList<>();
+    private final NavigableMap<Id<Task>, LeaseEnd> leaseEnds = new TreeMap<>();
+    private final List<ManagerEffect> uncommittedGrants = new ArrayList<>();
     private final Liveness liveness;
-    private Instant grantAt = Instant.EPOCH;
-    private Instant checkAt = Instant.EPOCH;
+    private Instant nextGrantAt = Instant.EPOCH;
+    private Instant nextExpiryCheck = Instant.EPOCH;
     private Duration electionCredit = Duration.ZERO;
 
     /// Holds the two times at which a lease counts as over.
@@ -100,28 +100,28 @@ public final class LeaseGrants {
         electionCredit = Collections.min(List.of(idleTime, ELECTION_CREDIT_MAX));
     }
 
-    void onClockJumped(Duration by) {
-        ends.replaceAll((_, end) -> end.plus(by));
+    void onClockJumped(Duration offset) {
+        leaseEnds.replaceAll((_, end) -> end.plus(offset));
     }
 
     /// When a turn is needed.
     public Optional<Instant> wakeAt(View view) {
         if (view.tasksFenced().isEmpty()) {
-            return requests.isEmpty() ? Optional.empty() : Optional.of(grantAt);
+            return requests.isEmpty() ? Optional.empty() : Optional.of(nextGrantAt);
         }
-        return Optional.of(requests.isEmpty() || checkAt.isBefore(grantAt) ? checkAt : grantAt);
+        return Optional.of(requests.isEmpty() || nextExpiryCheck.isBefore(nextGrantAt) ? nextExpiryCheck : nextGrantAt);
     }
 
     void reconcile(Turn turn) {
-        unconfirmed.clear();
-        if (!requests.isEmpty() && !grantAt.isAfter(turn.now())) {
+        uncommittedGrants.clear();
+        if (!requests.isEmpty() && !nextGrantAt.isAfter(turn.now())) {
             requests.values().stream()
                     .filter(event -> turn.view().nodes().find(event.node()).isPresent())
                     .forEach(event -> grant(event, turn));
             requests.clear();
-            grantAt = turn.now().plus(GRANT_INTERVAL);
+            nextGrantAt = turn.now().plus(GRANT_INTERVAL);
         }
-        if (!checkAt.isAfter(turn.now())) {
+        if (!nextExpiryCheck.isAfter(turn.now())) {
             expireLeases(turn);
             electionCredit = Duration.ZERO;
         }
@@ -152,14 +152,14 @@ public final class LeaseGrants {
             }
             renewed.add(holder.task());
             liveness.resumeRenewals(holder.task());
-            ends.put(holder.task(), LeaseEnd.of(leased, turn.now(), turn.now()));
+            leaseEnds.put(holder.task(), LeaseEnd.of(leased, turn.now(), turn.now()));
             if (leased.fence()
                     .flatMap(Task.Fence::extendedAt)
                     .equals(Optional.of(event.request().sentAt()))) {
                 extended.add(holder.task());
             }
         }
-        unconfirmed.add(new ManagerEffect.Grant(
+        uncommittedGrants.add(new ManagerEffect.Grant(
                 event.session(), new LeaseGrant(event.request().sentAt(), renewed, released, extended)));
     }
 
@@ -191,24 +191,24 @@ public final class LeaseGrants {
 
     private void expireLeases(Turn turn) {
         View view = turn.view();
-        ends.keySet()
+        leaseEnds.keySet()
                 .removeIf(id -> turn.draft()
                         .base()
                         .tasks()
                         .find(id)
                         .filter(task -> !task.isEnded())
                         .isEmpty());
-        checkAt = turn.now().plus(Fences.RENEWAL_INTERVAL);
+        nextExpiryCheck = turn.now().plus(Fences.RENEWAL_INTERVAL);
         for (Task task : view.tasksFenced()) {
             if (!task.isLeased()) {
                 continue;
             }
-            if (!ends.containsKey(task.id())) {
+            if (!leaseEnds.containsKey(task.id())) {
                 trackInheritedLease(task, turn);
             }
             LeaseEnd end = updateEnd(task.id(), turn);
             if (end.certain().isAfter(turn.now()) || turn.isFull()) {
-                checkAt = end.certain().isBefore(checkAt) ? end.certain() : checkAt;
+                nextExpiryCheck = end.certain().isBefore(nextExpiryCheck) ? end.certain() : nextExpiryCheck;
                 continue;
             }
             endExpiredTask(task.withFence(task.fence().map(fence -> fence.withLeaseExpired(end.expected()))), view, turn);
@@ -217,7 +217,7 @@ public final class LeaseGrants {
 
     /// Returns the end of a lease. If it seems over, interim renewals are either counted or stopped.
     private LeaseEnd updateEnd(Id<Task> task, Turn turn) {
-        LeaseEnd known = Objects.requireNonNull(ends.get(task));
+        LeaseEnd known = Objects.requireNonNull(leaseEnds.get(task));
         if (known.certain().isAfter(turn.now())) {
             return known;
         }
@@ -225,7 +225,7 @@ public final class LeaseGrants {
         LeaseEnd end = liveness.stopRenewalsIfExpired(task)
                 .map(age -> known.renewedAt(turn.now().minus(age)))
                 .orElse(known);
-        ends.put(task, end);
+        leaseEnds.put(task, end);
         return end;
     }
 
@@ -235,7 +235,7 @@ public final class LeaseGrants {
         Instant grantedAt =
                 turn.draft().base().committedAt().filter(turn.now()::isAfter).orElse(turn.now());
         LeaseEnd end = LeaseEnd.of(task, grantedAt, turn.now().minus(electionCredit));
-        ends.put(task.id(), end);
+        leaseEnds.put(task.id(), end);
         if (end.expected().isBefore(turn.now()) && !turn.isFull()) {
             turn.put(task.withFence(task.fence().map(fence -> fence.withLeaseExpired(end.expected()))));
         }
@@ -253,11 +253,11 @@ public final class LeaseGrants {
 
     /// Whether the turn must propose its batch even if that is empty.
     public boolean needsCommit() {
-        return !unconfirmed.isEmpty();
+        return !uncommittedGrants.isEmpty();
     }
 
     /// The grants to send, now that the last turn's batch is committed.
     public List<ManagerEffect> grantsToSend() {
-        return List.copyOf(unconfirmed);
+        return List.copyOf(uncommittedGrants);
     }
 }

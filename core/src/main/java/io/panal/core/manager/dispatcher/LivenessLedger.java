@@ -33,7 +33,7 @@ public final class LivenessLedger implements Liveness {
     private final Supplier<Duration> uptime;
     private final Map<Id<Node>, Duration> heartbeats = new TreeMap<>();
     private final Map<Id<Task>, Duration> renewals = new TreeMap<>();
-    private final Set<Id<Task>> stopped = new TreeSet<>();
+    private final Set<Id<Task>> unrenewableTasks = new TreeSet<>();
     private final Map<String, PendingRequest> pendingBySession = new TreeMap<>();
     private final Map<String, Duration> newestGrantBySession = new TreeMap<>();
 
@@ -80,7 +80,7 @@ public final class LivenessLedger implements Liveness {
     private Optional<Grant> renew(LeasesRequested event, View view, Duration now) {
         List<Id<Task>> tasks = event.request().holders().stream()
                 .map(LeaseRequest.Holder::task)
-                .filter(task -> !stopped.contains(task))
+                .filter(task -> !unrenewableTasks.contains(task))
                 .filter(task -> !LeaseGrants.isEvicted(view.tasks().require(task), view))
                 .toList();
         if (tasks.isEmpty() || view.nodes().find(event.node()).isEmpty()) {
@@ -114,7 +114,7 @@ public final class LivenessLedger implements Liveness {
         Predicate<Id<Task>> hasEnded =
                 id -> view.tasks().find(id).map(Task::isEnded).orElse(true);
         renewals.keySet().removeIf(hasEnded);
-        stopped.removeIf(hasEnded);
+        unrenewableTasks.removeIf(hasEnded);
         heartbeats.keySet().removeIf(node -> view.nodes().find(node).isEmpty());
         pendingBySession.keySet().removeIf(isSessionOpen.negate());
         newestGrantBySession.keySet().removeIf(isSessionOpen.negate());
@@ -129,13 +129,13 @@ public final class LivenessLedger implements Liveness {
     public Optional<Duration> stopRenewalsIfExpired(Id<Task> task) {
         Optional<Duration> age = Optional.ofNullable(renewals.get(task)).map(uptime.get()::minus);
         if (age.isEmpty() || age.get().compareTo(RENEWAL_VALIDITY) >= 0) {
-            stopped.add(task);
+            unrenewableTasks.add(task);
         }
         return age;
     }
 
     @Override
     public void resumeRenewals(Id<Task> task) {
-        stopped.remove(task);
+        unrenewableTasks.remove(task);
     }
 }

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 /// The nodes whose orders must be computed, by the time at which they are due.
 final class OrderQueue {
     /// Under constant load the leader sends a thousand sets of orders a second, each with all changes since the last.
-    private static final Duration SPACING = Duration.ofMillis(1);
+    private static final Duration SEND_INTERVAL = Duration.ofMillis(1);
 
     private record Entry(Instant at, Id<Node> node) {}
 
@@ -57,8 +57,8 @@ final class OrderQueue {
     /// @param nodes how many are connected; a node that connects again and again cannot delay the others further
     /// @return when the same node may get the next set: after `spacing`, or later if many nodes got orders recently
     Instant recordSend(Instant now, Duration spacing, int nodes) {
-        Instant next = (busyUntil.isAfter(now) ? busyUntil : now).plus(SPACING);
-        Instant latest = now.plus(SPACING.multipliedBy(nodes));
+        Instant next = (busyUntil.isAfter(now) ? busyUntil : now).plus(SEND_INTERVAL);
+        Instant latest = now.plus(SEND_INTERVAL.multipliedBy(nodes));
         busyUntil = next.isBefore(latest) ? next : latest;
         Instant spaced = now.plus(spacing);
         return spaced.isAfter(busyUntil) ? spaced : busyUntil;

@@ -32,7 +32,7 @@ final class Orders {
 
     /// A shorter period, even if a user sets it, would keep all nodes busy, and short delays would make them count
     /// as down.
-    private static final Duration SHORTEST_HEARTBEAT = Duration.ofMillis(500);
+    private static final Duration HEARTBEAT_PERIOD_MIN = Duration.ofMillis(500);
 
     private Orders() {}
 
@@ -41,7 +41,7 @@ final class Orders {
                 .map(Cluster::spec)
                 .flatMap(spec -> spec.dispatcher().heartbeatPeriod())
                 .filter(period -> period.isPositive())
-                .map(period -> period.compareTo(SHORTEST_HEARTBEAT) < 0 ? SHORTEST_HEARTBEAT : period)
+                .map(period -> period.compareTo(HEARTBEAT_PERIOD_MIN) < 0 ? HEARTBEAT_PERIOD_MIN : period)
                 .orElse(DEFAULT_HEARTBEAT);
     }
 
@@ -63,7 +63,7 @@ final class Orders {
                             .flatMap(other -> other.managerAddress().stream())
                             .collect(Collectors.toUnmodifiableList()),
                     Orders.heartbeatPeriod(view),
-                    view.cluster().map(Cluster::authority).map(Orders::trust).orElse(Assignments.Trust.UNSAID),
+                    view.cluster().map(Cluster::authority).map(Orders::trust).orElse(Assignments.Trust.UNCHANGED),
                     view.nodesWithRaftLog().stream()
                             .flatMap(node -> node.membership().member().stream())
                             .mapToLong(Membership.LogId::generation)
@@ -98,9 +98,9 @@ final class Orders {
                 Optional.of(checklist));
     }
 
-    private static Assignments.Trust trust(Cluster.RootCa authority) {
+    private static Assignments.Trust trust(Cluster.RootCa ca) {
         return new Assignments.Trust(
-                authority.caCertificate(), authority.desiredTlsInfo().certIssuerPublicKey());
+                ca.caCertificate(), ca.desiredTlsInfo().certIssuerPublicKey());
     }
 
     /// Empty if it cannot be computed; the task's service is then set aside.
@@ -118,9 +118,9 @@ final class Orders {
                 desired,
                 new Assignment.ServiceIdentity(
                         task.serviceId(),
-                        service.map(known -> known.spec().name())
+                        service.map(owner -> owner.spec().name())
                                 .orElse(task.serviceId().value()),
-                        service.map(known -> known.spec().labels()).orElse(Map.of()),
+                        service.map(owner -> owner.spec().labels()).orElse(Map.of()),
                         service.flatMap(Service::deployment)
                                 .filter(Deployment::isConfined)
                                 .isPresent()),
@@ -142,7 +142,7 @@ final class Orders {
                 revision.registryAuth(),
                 revision.managerDigest(),
                 volumeClaims(task, view),
-                service.flatMap(known -> UpdatePrePulls.findRequiredPull(task, known, view)),
+                service.flatMap(owner -> UpdatePrePulls.findRequiredPull(task, owner, view)),
                 task.isEnded() ? 0 : task.fence().map(Task.Fence::number).orElse(0L));
     }
 

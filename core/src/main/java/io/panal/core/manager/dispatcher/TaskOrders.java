@@ -30,16 +30,16 @@ final class TaskOrders {
     private static final Comparator<Assignment> BY_TASK = Comparator.comparing(Assignment::task);
 
     private final Id<Node> node;
-    private final NavigableSet<Id<Task>> changed = new TreeSet<>();
-    private final NavigableSet<Id<Task>> leaving = new TreeSet<>();
+    private final NavigableSet<Id<Task>> staleTasks = new TreeSet<>();
+    private final NavigableSet<Id<Task>> drainingTasks = new TreeSet<>();
 
     /// Only tasks that have networks and have not ended.
-    private final NavigableMap<Id<Task>, List<Task.Attachment>> attached = new TreeMap<>();
+    private final NavigableMap<Id<Task>, List<Task.Attachment>> attachmentsByTask = new TreeMap<>();
 
     private final NavigableSet<Id<Network>> networks = new TreeSet<>();
     private List<Assignment> assignments = List.of();
     private Optional<Instant> nextStop = Optional.empty();
-    private boolean isKnown;
+    private boolean isCacheValid;
 
     TaskOrders(Id<Node> node) {
         this.node = node;
@@ -47,46 +47,46 @@ final class TaskOrders {
 
     /// These tasks were deleted or have changed, or their service, revision or node has.
     void invalidate(Collection<Id<Task>> tasks) {
-        if (isKnown) {
-            changed.addAll(tasks);
+        if (isCacheValid) {
+            staleTasks.addAll(tasks);
         }
     }
 
     /// Any task may have changed.
     void invalidateAll() {
-        isKnown = false;
+        isCacheValid = false;
     }
 
-    /// @param kept returns how long a task that should stop keeps running
-    void update(Orders.SharedInputs common, Instant now, Function<Task, Instant> kept) {
+    /// @param stopTime returns how long a task that should stop keeps running
+    void update(Orders.SharedInputs common, Instant now, Function<Task, Instant> stopTime) {
         View view = common.view();
-        if (isKnown && changed.isEmpty() && leaving.isEmpty()) {
+        if (isCacheValid && staleTasks.isEmpty() && drainingTasks.isEmpty()) {
             return;
         }
         List<Task> present = new ArrayList<>();
         List<Id<Task>> gone = new ArrayList<>();
-        if (isKnown) {
-            changed.addAll(leaving);
-            for (Id<Task> id : changed) {
-                attached.remove(id);
+        if (isCacheValid) {
+            staleTasks.addAll(drainingTasks);
+            for (Id<Task> id : staleTasks) {
+                attachmentsByTask.remove(id);
                 view.tasks().find(id).filter(TaskOrders::belongsInOrders).ifPresentOrElse(present::add, () -> gone.add(id));
             }
         } else {
             assignments = List.of();
-            attached.clear();
+            attachmentsByTask.clear();
             present.addAll(
                     view.tasksOn(node).stream().filter(TaskOrders::belongsInOrders).toList());
         }
-        isKnown = true;
-        changed.clear();
-        leaving.clear();
+        isCacheValid = true;
+        staleTasks.clear();
+        drainingTasks.clear();
         nextStop = Optional.empty();
         List<Assignment> put = new ArrayList<>();
         for (Task task : present) {
             if (!task.isEnded() && !task.networksAttachments().isEmpty()) {
-                attached.put(task.id(), task.networksAttachments());
+                attachmentsByTask.put(task.id(), task.networksAttachments());
             }
-            boolean stays = needsDraining(task, view) && trackDraining(task, kept.apply(task), now);
+            boolean stays = needsDraining(task, view) && trackDraining(task, stopTime.apply(task), now);
             Optional<Assignment> next =
                     Orders.assignment(task, stays ? TaskState.RUNNING : Orders.desiredStateForNode(task), common);
             // A task whose order cannot be computed keeps its previous one, and so keeps running.
@@ -96,7 +96,7 @@ final class TaskOrders {
             }
         }
         networks.clear();
-        attached.values().forEach(all -> all.forEach(attachment -> networks.add(attachment.network())));
+        attachmentsByTask.values().forEach(all -> all.forEach(attachment -> networks.add(attachment.network())));
         if (!put.isEmpty() || !gone.isEmpty()) {
             assignments = List.copyOf(new Difference<>(put, gone).applyTo(assignments, Assignment::task));
         }
@@ -130,7 +130,7 @@ final class TaskOrders {
 
     /// @return whether the task keeps running for now
     private boolean trackDraining(Task task, Instant end, Instant now) {
-        leaving.add(task.id());
+        drainingTasks.add(task.id());
         if (end.isAfter(now)) {
             nextStop = nextStop.filter(known -> known.isBefore(end)).or(() -> Optional.of(end));
         }
@@ -144,7 +144,7 @@ final class TaskOrders {
 
     /// The tasks that should stop and whose connections other tasks take over.
     Set<Id<Task>> drainingTasks() {
-        return leaving;
+        return drainingTasks;
     }
 
     /// When the next of these tasks stops if nothing else happens.

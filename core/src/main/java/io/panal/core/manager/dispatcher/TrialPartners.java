@@ -31,7 +31,7 @@ final class TrialPartners {
     private final Id<Node> node;
     private final Orders.SharedInputs common;
     private final View view;
-    private final List<VolumeOrder.Partner> admitted = new ArrayList<>();
+    private final List<VolumeOrder.Partner> partners = new ArrayList<>();
     private final List<String> gaps = new ArrayList<>();
     private long fileCharacters;
 
@@ -92,7 +92,7 @@ final class TrialPartners {
                                     "%s had no data, because its volume has no backup: run `panal volume backup %s`"
                                             .formatted(name, use.name())));
         }
-        admitted.add(new VolumeOrder.Partner(order.get(), copies));
+        partners.add(new VolumeOrder.Partner(order.get(), copies));
     }
 
     private Optional<VolumeOrder.Copy> findBackupToRestore(VolumeUse use) {
@@ -109,7 +109,7 @@ final class TrialPartners {
     }
 
     List<VolumeOrder.Partner> partners() {
-        return admitted;
+        return partners;
     }
 
     List<String> gaps() {

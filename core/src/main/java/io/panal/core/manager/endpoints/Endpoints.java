@@ -33,7 +33,7 @@ public final class Endpoints {
     /// The same object for all nodes too.
     private Optional<NetworkOrders.Https> https = Optional.empty();
 
-    private Optional<Map<Id<Node>, List<AddressOrder>>> addresses = Optional.empty();
+    private Optional<Map<Id<Node>, List<AddressOrder>>> movingAddressOrders = Optional.empty();
 
     private final Quarantine quarantine;
 
@@ -46,19 +46,19 @@ public final class Endpoints {
     /// @param view the state after the change
     /// @return the nodes whose orders may have changed; some may be there twice
     public List<Id<Node>> applyChanges(Map<Id<Network>, NetworkChanges> networks, View view) {
-        List<Id<Node>> concerned = new ArrayList<>();
-        networks.forEach((id, touched) -> {
-            Optional<Mesh> known = Optional.ofNullable(meshes.get(id));
+        List<Id<Node>> affected = new ArrayList<>();
+        networks.forEach((id, changes) -> {
+            Optional<Mesh> cached = Optional.ofNullable(meshes.get(id));
             Optional<Network> network = view.networks().find(id).filter(stored -> !stored.isNodeLocal());
-            if (known.isPresent() && known.map(Mesh::network).equals(network)) {
-                concerned.addAll(known.get().update(touched, view));
+            if (cached.isPresent() && cached.map(Mesh::network).equals(network)) {
+                affected.addAll(cached.get().update(changes, view));
             } else {
                 meshes.remove(id);
-                known.ifPresent(previous -> concerned.addAll(previous.nodes()));
-                network.ifPresent(next -> concerned.addAll(mesh(next, view).nodes()));
+                cached.ifPresent(previous -> affected.addAll(previous.nodes()));
+                network.ifPresent(next -> affected.addAll(mesh(next, view).nodes()));
             }
         });
-        return concerned;
+        return affected;
     }
 
     public void invalidateAll() {
@@ -70,7 +70,7 @@ public final class Endpoints {
     public void invalidateShared() {
         https = Optional.empty();
         senders = Optional.empty();
-        addresses = Optional.empty();
+        movingAddressOrders = Optional.empty();
     }
 
     private List<String> senderAddresses(View view) {
@@ -116,8 +116,8 @@ public final class Endpoints {
         return meshes.computeIfAbsent(network.id(), _ -> new Mesh(network, view, quarantine));
     }
 
-    /// @param ofTasks the networks of the node's tasks that have not ended
-    public NetworkOrders ordersFor(Node node, NavigableSet<Id<Network>> ofTasks, View view) {
+    /// @param taskNetworks the networks of the node's tasks that have not ended
+    public NetworkOrders ordersFor(Node node, NavigableSet<Id<Network>> taskNetworks, View view) {
         int port = view.cluster()
                 .map(cluster -> cluster.addressing().dataPathPort())
                 .filter(number -> number > 0)
@@ -125,7 +125,7 @@ public final class Endpoints {
         List<Guest> guests = List.copyOf(view.guestsOn(node.id()));
         List<Overlay> overlays = new ArrayList<>();
         List<Network> known = new ArrayList<>();
-        for (Id<Network> id : networks(node, ofTasks, guests)) {
+        for (Id<Network> id : networks(node, taskNetworks, guests)) {
             Optional<Network> network = view.networks().find(id).filter(stored -> !stored.isPredefined());
             Optional<Mesh> mesh = network.filter(stored -> !stored.isNodeLocal()).map(stored -> mesh(stored, view));
             mesh.filter(built -> hasKeysIfEncrypted(built.network()))
@@ -133,8 +133,8 @@ public final class Endpoints {
             network.filter(stored -> !stored.departing())
                     .ifPresent(stored -> known.add(mesh.map(Mesh::networkWithoutKeys).orElseGet(stored::withoutEncryptionKeys)));
         }
-        if (addresses.isEmpty()) {
-            addresses = Optional.of(AddressCandidates.orders(view));
+        if (movingAddressOrders.isEmpty()) {
+            movingAddressOrders = Optional.of(AddressCandidates.orders(view));
         }
         return new NetworkOrders(
                 node.status().addr(),
@@ -144,7 +144,7 @@ public final class Endpoints {
                 known,
                 senderAddresses(view),
                 httpsOrders(view),
-                addresses.get().getOrDefault(node.id(), List.of()));
+                movingAddressOrders.get().getOrDefault(node.id(), List.of()));
     }
 
     /// An encrypted network without keys is in no orders, so that no node sends its packets unencrypted.
@@ -154,8 +154,8 @@ public final class Endpoints {
 
     /// The networks in which the node, its tasks or its guests have addresses.
     private static NavigableSet<Id<Network>> networks(
-            Node node, NavigableSet<Id<Network>> ofTasks, List<Guest> guests) {
-        NavigableSet<Id<Network>> networks = new TreeSet<>(ofTasks);
+            Node node, NavigableSet<Id<Network>> taskNetworks, List<Guest> guests) {
+        NavigableSet<Id<Network>> networks = new TreeSet<>(taskNetworks);
         node.attachments().forEach(attachment -> networks.add(attachment.network()));
         guests.forEach(guest -> networks.add(guest.network()));
         return networks;

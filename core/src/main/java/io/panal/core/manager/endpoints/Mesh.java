@@ -47,9 +47,9 @@ import java.util.stream.Stream;
 
 /// The configuration of one network that all its nodes share. A change costs what it changes, not what the network has.
 final class Mesh {
-    private static final int SHORT_ID = 12;
+    private static final int SHORT_ID_LENGTH = 12;
     private static final String MTU_OPTION = "com.docker.network.driver.mtu";
-    private static final Function<BalancedService, Optional<BalancedService>> ALL = Optional::of;
+    private static final Function<BalancedService, Optional<BalancedService>> ALL_SERVICES = Optional::of;
     private static final Function<Backend, Optional<Backend>> ALL_BACKENDS = Optional::of;
 
     /// An address, and the node that has it.
@@ -69,25 +69,25 @@ final class Mesh {
     private record Member(Id<Node> node, List<AddressLocation> places) {}
 
     private final Network network;
-    private final Network unsealed;
+    private final Network networkWithoutKeys;
     private final int mtu;
     private final Quarantine quarantine;
     private final Map<Id<?>, Member> members = new LinkedHashMap<>();
 
     /// How many members each node has.
-    private final NavigableMap<Id<Node>, Integer> nodes = new TreeMap<>();
+    private final NavigableMap<Id<Node>, Integer> memberCountByNode = new TreeMap<>();
 
     /// The tasks with a node, each with its backend if it takes connections.
     private final Map<Id<Service>, Backends> backends = new LinkedHashMap<>();
 
-    private final Map<Id<Task>, Id<Service>> owners = new LinkedHashMap<>();
-    private PagedList<AddressLocation> places = PagedList.empty(place -> place.peer().ip());
+    private final Map<Id<Task>, Id<Service>> serviceByTask = new LinkedHashMap<>();
+    private PagedList<AddressLocation> locations = PagedList.empty(place -> place.peer().ip());
 
     /// The claims of tasks that may share their address with other tasks of their slot, by address.
     private final Map<String, List<AddressLocation>> claims = new LinkedHashMap<>();
 
     private PagedList<BalancedService> services = PagedList.empty(service -> service.id().value());
-    private List<NamedAddress> named = List.of();
+    private List<NamedAddress> dnsRecords = List.of();
     /// The names of tasks that have started, and are not ready yet or are stopping.
     private final NavigableMap<Id<Task>, NamedAddress> unready = new TreeMap<>();
 
@@ -95,7 +95,7 @@ final class Mesh {
     private final Map<Id<Node>, Overlay> overlays = new LinkedHashMap<>();
 
     private static final class Backends {
-        int tasks;
+        int taskCount;
         final NavigableMap<String, Optional<Backend>> changes = new TreeMap<>();
         private PagedList<Backend> ready = PagedList.empty(Backend::task);
 
@@ -109,7 +109,7 @@ final class Mesh {
     Mesh(Network network, View view, Quarantine quarantine) {
         this.quarantine = quarantine;
         this.network = network;
-        this.unsealed = network.withoutEncryptionKeys();
+        this.networkWithoutKeys = network.withoutEncryptionKeys();
         String text = network.spec().options().getOrDefault(MTU_OPTION, "");
         this.mtu = text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
         NetworkChanges all = new NetworkChanges();
@@ -130,12 +130,12 @@ final class Mesh {
 
     /// The same object for all nodes, so that their orders compare quickly.
     Network networkWithoutKeys() {
-        return unsealed;
+        return networkWithoutKeys;
     }
 
     /// The nodes that have an address in the network, or a task or a guest with one.
     NavigableSet<Id<Node>> nodes() {
-        return nodes.navigableKeySet();
+        return memberCountByNode.navigableKeySet();
     }
 
     /// The same object until the network changes, so that the orders of a node in many networks compare quickly.
@@ -158,9 +158,9 @@ final class Mesh {
                 ofNode.isEmpty() || ofNode.get().addresses().isEmpty()
                         ? ""
                         : ofNode.get().addresses().getFirst(),
-                new SharedList<>(places, new RemotePeerFilter(node.id())),
-                new SharedList<>(services, ALL),
-                named);
+                new SharedList<>(locations, new RemotePeerFilter(node.id())),
+                new SharedList<>(services, ALL_SERVICES),
+                dnsRecords);
     }
 
     /// Follows the state.
@@ -170,7 +170,7 @@ final class Mesh {
     @SuppressWarnings("ReferenceEquality") // unchanged pages are the same object
     List<Id<Node>> update(NetworkChanges touched, View view) {
         Map<Id<?>, Optional<Member>> next = new LinkedHashMap<>();
-        Set<Id<Service>> concerned = new LinkedHashSet<>(touched.services());
+        Set<Id<Service>> affectedServices = new LinkedHashSet<>(touched.services());
         touched.nodes().forEach(id -> next.put(id, view.nodes().find(id).flatMap(this::member)));
         touched.guests().forEach(id -> next.put(id, view.guests().find(id).flatMap(guest -> member(guest, view))));
         touched.tasks()
@@ -178,48 +178,48 @@ final class Mesh {
                         id,
                         view.tasks()
                                 .find(id)
-                                .map(task -> quarantine.attempt(task.serviceId(), () -> updateTask(id, view, concerned)))
-                                .orElseGet(() -> updateTask(id, view, concerned))));
-        PagedList<AddressLocation> previousPlaces = places;
+                                .map(task -> quarantine.attempt(task.serviceId(), () -> updateTask(id, view, affectedServices)))
+                                .orElseGet(() -> updateTask(id, view, affectedServices))));
+        PagedList<AddressLocation> previousPlaces = locations;
         PagedList<BalancedService> previousServices = services;
-        List<NamedAddress> previousNamed = named;
-        List<Id<Node>> moved = replaceMembers(next);
+        List<NamedAddress> previousNamed = dnsRecords;
+        List<Id<Node>> affectedNodes = replaceMembers(next);
         NavigableMap<String, Optional<BalancedService>> balanced = new TreeMap<>();
-        concerned.forEach(id -> balanced.put(id.value(), quarantine.attempt(id, () -> findServiceEntry(id, view))));
+        affectedServices.forEach(id -> balanced.put(id.value(), quarantine.attempt(id, () -> findServiceEntry(id, view))));
         services = services.withChanges(balanced);
-        named = touched.guests().isEmpty() && !hasUnreadyChanged ? named : collectDnsRecords(view);
+        dnsRecords = touched.guests().isEmpty() && !hasUnreadyChanged ? dnsRecords : collectDnsRecords(view);
         hasUnreadyChanged = false;
-        if (places != previousPlaces || services != previousServices || !named.equals(previousNamed)) {
-            moved.addAll(nodes.keySet());
+        if (locations != previousPlaces || services != previousServices || !dnsRecords.equals(previousNamed)) {
+            affectedNodes.addAll(memberCountByNode.keySet());
         }
-        if (!moved.isEmpty()) {
+        if (!affectedNodes.isEmpty()) {
             overlays.clear();
         }
-        return moved;
+        return affectedNodes;
     }
 
     /// Removes first, because one member may get the address of another.
     ///
     /// @return the nodes of the members that have changed
     private List<Id<Node>> replaceMembers(Map<Id<?>, Optional<Member>> next) {
-        next.entrySet().removeIf(each -> each.getValue().equals(Optional.ofNullable(members.get(each.getKey()))));
-        List<Id<Node>> moved = new ArrayList<>();
+        next.entrySet().removeIf(entry -> entry.getValue().equals(Optional.ofNullable(members.get(entry.getKey()))));
+        List<Id<Node>> affectedNodes = new ArrayList<>();
         NavigableMap<String, Optional<AddressLocation>> changes = new TreeMap<>();
         for (Id<?> id : next.keySet()) {
             Optional.ofNullable(members.remove(id)).ifPresent(previous -> {
                 previous.places().forEach(place -> changes.put(place.peer().ip(), withdraw(place)));
-                nodes.computeIfPresent(previous.node(), (_, count) -> count == 1 ? null : count - 1);
-                moved.add(previous.node());
+                memberCountByNode.computeIfPresent(previous.node(), (_, count) -> count == 1 ? null : count - 1);
+                affectedNodes.add(previous.node());
             });
         }
         next.forEach((id, found) -> found.ifPresent(member -> {
             members.put(id, member);
             member.places().forEach(place -> changes.put(place.peer().ip(), claim(place)));
-            nodes.merge(member.node(), 1, Integer::sum);
-            moved.add(member.node());
+            memberCountByNode.merge(member.node(), 1, Integer::sum);
+            affectedNodes.add(member.node());
         }));
-        places = places.withChanges(changes);
-        return moved;
+        locations = locations.withChanges(changes);
+        return affectedNodes;
     }
 
     private static AddressLocation locationOf(Node node, String address) {
@@ -320,14 +320,14 @@ final class Mesh {
 
     /// Replaces what is known of a task among its service's backends.
     ///
-    /// @param concerned receives its service
-    private Optional<Member> updateTask(Id<Task> id, View view, Set<Id<Service>> concerned) {
+    /// @param affectedServices receives its service
+    private Optional<Member> updateTask(Id<Task> id, View view, Set<Id<Service>> affectedServices) {
         hasUnreadyChanged |= unready.remove(id) != null;
-        Optional.ofNullable(owners.remove(id)).ifPresent(service -> {
-            concerned.add(service);
-            backends.computeIfPresent(service, (_, known) -> {
-                known.changes.put(id.value(), Optional.empty());
-                return --known.tasks == 0 ? null : known;
+        Optional.ofNullable(serviceByTask.remove(id)).ifPresent(service -> {
+            affectedServices.add(service);
+            backends.computeIfPresent(service, (_, serviceBackends) -> {
+                serviceBackends.changes.put(id.value(), Optional.empty());
+                return --serviceBackends.taskCount == 0 ? null : serviceBackends;
             });
         });
         Optional<Task> found = view.tasks().find(id).filter(task -> task.isAssigned() && !task.isReleased());
@@ -338,10 +338,10 @@ final class Mesh {
             return Optional.empty();
         }
         Task task = found.get();
-        owners.put(id, task.serviceId());
-        concerned.add(task.serviceId());
-        Backends known = backends.computeIfAbsent(task.serviceId(), _ -> new Backends());
-        known.tasks++;
+        serviceByTask.put(id, task.serviceId());
+        affectedServices.add(task.serviceId());
+        Backends serviceBackends = backends.computeIfAbsent(task.serviceId(), _ -> new Backends());
+        serviceBackends.taskCount++;
         boolean isUnready = task.isDesired()
                 ? task.status().state() == TaskState.STARTING
                 : !node.get().isDown() && keepsNamesWhileStopping(task, view);
@@ -351,7 +351,7 @@ final class Mesh {
         if (task.isDesired() && task.status().state() == TaskState.RUNNING) {
             view.services()
                     .find(task.serviceId())
-                    .ifPresent(service -> known.changes.put(
+                    .ifPresent(service -> serviceBackends.changes.put(
                             id.value(),
                             Optional.of(new Backend(
                                     taskDnsName(service, task),
@@ -471,8 +471,8 @@ final class Mesh {
         task.status()
                 .containerStatus()
                 .map(TaskStatus.ContainerStatus::containerId)
-                .filter(id -> id.length() > SHORT_ID)
-                .ifPresent(id -> others.add(id.substring(0, SHORT_ID)));
+                .filter(id -> id.length() > SHORT_ID_LENGTH)
+                .ifPresent(id -> others.add(id.substring(0, SHORT_ID_LENGTH)));
         expandHostname(service, task, view).ifPresent(others::add);
         return others;
     }

@@ -8,20 +8,20 @@ import java.util.Base64;
 /// Generates keys of 256 bits. The same seed gives the same keys. A generated key, or this object's present state,
 /// does not reveal other keys.
 public final class KeySequence {
-    private static final byte KEY = 1;
-    private static final byte REST = 2;
+    private static final byte OUTPUT_TAG = 1;
+    private static final byte STATE_TAG = 2;
 
     private byte[] state;
 
     /// @param seed at least 256 random bits, in any encoding
     public KeySequence(String seed) {
-        state = digest(seed.getBytes(StandardCharsets.UTF_8), REST);
+        state = digest(seed.getBytes(StandardCharsets.UTF_8), STATE_TAG);
     }
 
     /// The next key, in base 64.
     String next() {
-        byte[] key = digest(state, KEY);
-        state = digest(state, REST);
+        byte[] key = digest(state, OUTPUT_TAG);
+        state = digest(state, STATE_TAG);
         return Base64.getEncoder().encodeToString(key);
     }
 

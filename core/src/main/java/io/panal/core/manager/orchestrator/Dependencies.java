@@ -115,16 +115,16 @@ public final class Dependencies {
                         .isPresent();
     }
 
-    private static Optional<UnmetDependency> checkDependency(Service asker, String name, Dependency required, View view) {
-        Optional<Service> service = ServiceBindings.find(asker, name, view);
+    private static Optional<UnmetDependency> checkDependency(Service dependent, String name, Dependency required, View view) {
+        Optional<Service> service = ServiceBindings.find(dependent, name, view);
         if (service.isEmpty()) {
             return required.isRequired() ? Optional.of(new UnmetDependency(name, "to be created")) : Optional.empty();
         }
-        DependencyProgress attainment = DependencyProgress.of(service.get(), view);
+        DependencyProgress progress = DependencyProgress.of(service.get(), view);
         // A dependency that is not required is awaited only as long as it may still succeed.
-        return !required.isRequired() && attainment.failure().isPresent()
+        return !required.isRequired() && progress.failure().isPresent()
                 ? Optional.empty()
-                : attainment.describeUnmet(required.condition()).map(missing -> new UnmetDependency(name, missing));
+                : progress.describeUnmet(required.condition()).map(missing -> new UnmetDependency(name, missing));
     }
 
     /// Whether updates of other services restart this one's tasks.

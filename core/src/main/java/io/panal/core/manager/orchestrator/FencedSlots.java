@@ -36,9 +36,9 @@ public final class FencedSlots {
             }
             // A task that was lost before the label came would hold its slot for a day, and one that is lost
             // with a lease ends soon.
-            boolean follows =
+            boolean shouldChange =
                     isFenced ? task.isDesired() || !placement.isLost(task) : task.isDesired() || !task.isLeased();
-            if (follows && plan.hasRoom()) {
+            if (shouldChange && plan.hasRoom()) {
                 plan.put(task.withFence(isFenced ? Optional.of(createFence(service, false, turn)) : Optional.empty()));
             }
         }
@@ -87,24 +87,24 @@ public final class FencedSlots {
     }
 
     /// Empty while a node stops the task in order, as in each update: clients would show that as an error.
-    private static String describeWait(Task other, View view) {
-        if (!new Placement(view).isLost(other)) {
+    private static String describeWait(Task predecessor, View view) {
+        if (!new Placement(view).isLost(predecessor)) {
             return "";
         }
         String node =
-                other.nodeId().flatMap(view.nodes()::find).map(Node::hostname).orElse("a removed node");
-        return other.isLeased()
+                predecessor.nodeId().flatMap(view.nodes()::find).map(Node::hostname).orElse("a removed node");
+        return predecessor.isLeased()
                 ? "waits for the fence to end the previous task on " + node
                 : "waits for %s, which was lost before it confirmed the fence of the previous task".formatted(node);
     }
 
     /// Fences those that the scheduler has assigned. Their nodes start them only with a lease.
-    public static void fenceAssigned(List<Task> free, Turn turn) {
-        if (free.isEmpty() || !allManagersSupportLeases(turn.view())) {
+    public static void fenceAssigned(List<Task> candidates, Turn turn) {
+        if (candidates.isEmpty() || !allManagersSupportLeases(turn.view())) {
             return;
         }
         View view = turn.view();
-        for (Task before : free) {
+        for (Task before : candidates) {
             Task task = view.tasks().require(before.id());
             if (task.isAssigned()) {
                 boolean isEnforced = task.nodeId()

@@ -41,7 +41,7 @@ public record HistoryWriter(String stack, Turn turn) {
     /// What recording adds to a request must fit into the same entry of the log.
     private static final int REQUEST_BYTES_MAX = 384 << 10;
 
-    private static final int REFUSED_MAX = 20;
+    private static final int REJECTED_SERVICES_MAX = 20;
 
     /// A program may keep its connection, and with it the id of a deployment, for days.
     private static final Duration DEPLOYMENT_TIMEOUT = Duration.ofMinutes(10);
@@ -51,10 +51,10 @@ public record HistoryWriter(String stack, Turn turn) {
     }
 
     /// A deployment has created, updated or removed a service.
-    public void recordServiceWrite(String service, Deployment run, View before) {
-        Optional<StackRelease> release = findOpenRelease(run);
+    public void recordServiceWrite(String service, Deployment deployment, View before) {
+        Optional<StackRelease> release = findOpenRelease(deployment);
         if (release.isEmpty()) {
-            beginRelease(run, 0, before);
+            beginRelease(deployment, 0, before);
             return;
         }
         Map<String, Id<Revision>> services = new TreeMap<>(release.get().services());
@@ -70,28 +70,28 @@ public record HistoryWriter(String stack, Turn turn) {
     }
 
     /// A deployment that breaks off has not succeeded, however well its first services run.
-    public void recordRejection(String service, Deployment run) {
-        findOpenRelease(run)
+    public void recordRejection(String service, Deployment deployment) {
+        findOpenRelease(deployment)
                 .ifPresent(release -> put(release.withServices(
                         release.services(),
                         Stream.concat(release.refused().stream(), Stream.of(service))
                                 .distinct()
-                                .limit(REFUSED_MAX)
+                                .limit(REJECTED_SERVICES_MAX)
                                 .toList())));
     }
 
     /// Deployments that overlap all write to the newest release.
-    private Optional<StackRelease> findOpenRelease(Deployment run) {
+    private Optional<StackRelease> findOpenRelease(Deployment deployment) {
         List<StackRelease> all = history().releases();
         boolean isKnown = all.stream()
                 .map(StackRelease::origin)
-                .anyMatch(origin -> origin.deployment().equals(run.id())
+                .anyMatch(origin -> origin.deployment().equals(deployment.id())
                         && turn.adjustForClockJumps(origin.at()).plus(DEPLOYMENT_TIMEOUT).isAfter(turn.now()));
         return isKnown ? Optional.of(all.getFirst()) : Optional.empty();
     }
 
     /// Records the stack as it is now as a new release.
-    public void beginRelease(Deployment run, int returnsTo, View before) {
+    public void beginRelease(Deployment deployment, int returnsTo, View before) {
         if (returnsTo == 0 && before.servicesOfStack(stack).isEmpty()) {
             erase();
         }
@@ -101,7 +101,7 @@ public record HistoryWriter(String stack, Turn turn) {
                         release.withOutcome(ReleaseVerdicts.evaluate(release, before, turn).asFinal())));
         put(new StackRelease(
                 last.map(StackRelease::number).orElse(0) + 1,
-                new StackRecord.Origin(stack, run.id(), run.caller(), turn.now(), returnsTo),
+                new StackRecord.Origin(stack, deployment.id(), deployment.caller(), turn.now(), returnsTo),
                 storeServiceSnapshots(turn.view().servicesOfStack(stack)),
                 List.of(),
                 Outcome.PENDING));
@@ -175,10 +175,10 @@ public record HistoryWriter(String stack, Turn turn) {
         int _ = put(history().idOf(release.number()), release, HISTORY_BYTES_MAX);
     }
 
-    /// @return the bytes that it has stored: none if the entry has more than `room`
-    private int put(Id<Revision> id, StackRecord entry, int room) {
+    /// @return the bytes that it has stored: none if the entry has more than `bytesMax`
+    private int put(Id<Revision> id, StackRecord entry, int bytesMax) {
         int bytes = Codec.BINARY.write(entry).length;
-        if (bytes > room) {
+        if (bytes > bytesMax) {
             return 0;
         }
         turn.countPayload(bytes);

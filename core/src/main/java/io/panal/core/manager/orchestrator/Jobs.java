@@ -135,14 +135,14 @@ final class Jobs {
     static Plan reconcileGlobal(Service service, Collection<Task> tasks, Collection<Node> nodes, Turn turn) {
         Restarts restarts = new Restarts(turn.view(), turn);
         Plan.Builder plan = turn.newPlan();
-        long present = iteration(service);
-        NavigableMap<Slot.Key, Slot> slots = retainActiveIterations(service, tasks, plan).getOrDefault(present, new TreeMap<>());
+        long current = iteration(service);
+        NavigableMap<Slot.Key, Slot> slots = retainActiveIterations(service, tasks, plan).getOrDefault(current, new TreeMap<>());
         Optional<Instant> began = service.jobStatus().flatMap(Service.JobStatus::lastExecution);
         if (began.isEmpty()) {
             return plan.build();
         }
         for (Node node : GlobalOrchestrator.eligibleNodes(service, nodes, turn.view())) {
-            Slot.Key key = Slot.Key.on(node, present);
+            Slot.Key key = Slot.Key.on(node, current);
             Optional<Slot> slot = Optional.ofNullable(slots.get(key));
             boolean isServed =
                     slot.filter(known -> GlobalOrchestrator.isSatisfied(known, restarts)).isPresent();

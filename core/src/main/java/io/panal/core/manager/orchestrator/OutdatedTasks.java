@@ -33,10 +33,10 @@ public final class OutdatedTasks {
 
     private final List<Id<Network>> networks;
     /// Tasks that ran before an update that they are to follow (`depends_on` with `restart`).
-    private final Optional<Instant> renewed;
+    private final Optional<Instant> restartCutoff;
 
     /// Tasks that a rebalance replaces.
-    private final Set<Id<Task>> leaving;
+    private final Set<Id<Task>> rebalancedTasks;
 
     /// Parsed at the first use, because most examinations need none.
     private Optional<List<Constraint>> constraints = Optional.empty();
@@ -45,21 +45,21 @@ public final class OutdatedTasks {
         this(view, service, Collections.emptyNavigableSet());
     }
 
-    OutdatedTasks(View view, Service service, Set<Id<Task>> leaving) {
-        this.leaving = leaving;
+    OutdatedTasks(View view, Service service, Set<Id<Task>> rebalancedTasks) {
+        this.rebalancedTasks = rebalancedTasks;
         this.view = view;
         this.service = service;
         this.current = view.revisions().require(service.revision());
 
         this.networks = Attachments.desiredBy(service, view);
-        this.renewed = Dependencies.findRestartCutoff(service, view);
+        this.restartCutoff = Dependencies.findRestartCutoff(service, view);
     }
 
     public boolean isOutdated(Task task) {
         return hasOutdatedSpec(task)
                 || isOnOtherNetworks(task)
-                || (!leaving.isEmpty() && leaving.contains(task.id()))
-                || renewed.filter(since -> task.pace()
+                || (!rebalancedTasks.isEmpty() && rebalancedTasks.contains(task.id()))
+                || restartCutoff.filter(since -> task.pace()
                                 .runningSince()
                                 .filter(began -> began.isBefore(since))
                                 .isPresent())

@@ -19,13 +19,13 @@ import java.util.TreeMap;
 /// Handles commands that run once for a service before any task of a revision starts. The first task runs them,
 /// and the other tasks wait until the first one is running.
 public final class PreStartHooks {
-    private static final String REASON = "waits for the pre_start commands of its service";
+    private static final String WAIT_MESSAGE = "waits for the pre_start commands of its service";
 
     private final View view;
-    private final NavigableMap<Task.Origin, Optional<Id<Task>>> firsts = new TreeMap<>(Dependencies.BY_RUN);
+    private final NavigableMap<Task.Origin, Optional<Id<Task>>> firstTasks = new TreeMap<>(Dependencies.BY_RUN);
 
     /// When the first task of each run began to run.
-    private final NavigableMap<Task.Origin, Instant> beginnings = new TreeMap<>(Dependencies.BY_RUN);
+    private final NavigableMap<Task.Origin, Instant> firstStartTimes = new TreeMap<>(Dependencies.BY_RUN);
 
     /// Remembers what it has read of this one state.
     public PreStartHooks(View view) {
@@ -34,9 +34,9 @@ public final class PreStartHooks {
 
     /// Why a task must not get a node yet; empty if it may.
     Optional<String> findWaitReason(Task task) {
-        return firsts.computeIfAbsent(task.origin(), this::chooseFirstTask)
+        return firstTasks.computeIfAbsent(task.origin(), this::chooseFirstTask)
                 .filter(first -> !first.equals(task.id()))
-                .map(_ -> REASON);
+                .map(_ -> WAIT_MESSAGE);
     }
 
     private static boolean hasPendingHooks(Revision revision) {
@@ -91,7 +91,7 @@ public final class PreStartHooks {
     }
 
     private boolean isFirst(Task task) {
-        Instant earliest = beginnings.computeIfAbsent(
+        Instant earliest = firstStartTimes.computeIfAbsent(
                 task.origin(),
                 run -> view.tasksFrom(run.revision()).stream()
                         .filter(other -> other.origin().jobIteration() == run.jobIteration())

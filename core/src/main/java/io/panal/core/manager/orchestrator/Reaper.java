@@ -21,7 +21,7 @@ import java.util.TreeSet;
 
 /// Deletes old objects: tasks beyond a slot's history limit, removed tasks that have ended, and unused revisions.
 final class Reaper {
-    private static final long DEFAULT_HISTORY = 5;
+    private static final long DEFAULT_TASK_HISTORY_LIMIT = 5;
 
     private Reaper() {}
 
@@ -35,28 +35,28 @@ final class Reaper {
                 plan.delete(Kind.TASK, task.id());
             }
         }
-        long kept = view.cluster()
+        long historyLimit = view.cluster()
                 .flatMap(cluster -> cluster.spec().orchestration().taskHistoryRetentionLimit())
-                .orElse(DEFAULT_HISTORY);
+                .orElse(DEFAULT_TASK_HISTORY_LIMIT);
         // Ended tasks keep their revisions in the heap.
         boolean lacksMemory = view.revisionsOf(service).size() > 1
                 && view.services()
                         .find(service)
                         .filter(owner -> StackMemory.isInFullStack(owner, view))
                         .isPresent();
-        kept = lacksMemory && kept != 0 ? 1 : kept;
-        if (kept >= 0) {
+        historyLimit = lacksMemory && historyLimit != 0 ? 1 : historyLimit;
+        if (historyLimit >= 0) {
             Optional<Instant> updating = view.services().find(service).flatMap(Reaper::replacingSince);
-            NavigableSet<Long> over = findExpiredIterations(service, kept, view);
+            NavigableSet<Long> expiredIterations = findExpiredIterations(service, historyLimit, view);
             for (Slot slot : slots) {
-                if (over.contains(slot.key().iteration())) {
+                if (expiredIterations.contains(slot.key().iteration())) {
                     for (Task task : slot.tasks()) {
                         if (plan.hasRoom()) {
                             plan.delete(Kind.TASK, task.id());
                         }
                     }
                 } else {
-                    pruneSlotHistory(slot, kept, updating, plan, view);
+                    pruneSlotHistory(slot, historyLimit, updating, plan, view);
                 }
             }
         }
@@ -72,61 +72,61 @@ final class Reaper {
     }
 
     /// For a job with a schedule, the history limit also limits the number of iterations.
-    private static NavigableSet<Long> findExpiredIterations(Id<Service> service, long kept, View view) {
+    private static NavigableSet<Long> findExpiredIterations(Id<Service> service, long historyLimit, View view) {
         if (view.services()
                 .find(service)
                 .flatMap(stored -> stored.spec().extensions().schedule())
                 .isEmpty()) {
             return new TreeSet<>();
         }
-        NavigableSet<Long> known = new TreeSet<>();
+        NavigableSet<Long> iterations = new TreeSet<>();
         NavigableSet<Long> live = new TreeSet<>();
         for (Task task : view.tasksOf(service)) {
-            known.add(task.origin().jobIteration());
+            iterations.add(task.origin().jobIteration());
             if (!task.isReleased()) {
                 live.add(task.origin().jobIteration());
             }
         }
-        known.descendingSet().stream().limit(Math.max(1, kept)).toList().forEach(known::remove);
-        known.removeAll(live);
-        return known;
+        iterations.descendingSet().stream().limit(Math.max(1, historyLimit)).toList().forEach(iterations::remove);
+        iterations.removeAll(live);
+        return iterations;
     }
 
-    private static void pruneSlotHistory(Slot slot, long kept, Optional<Instant> updating, Plan.Builder plan, View view) {
+    private static void pruneSlotHistory(Slot slot, long historyLimit, Optional<Instant> updateStart, Plan.Builder plan, View view) {
         if (slot.tasks().size() == 1 && slot.desired().size() == 1) {
             return;
         }
         List<Task> past = new ArrayList<>();
         for (Task task : slot.tasks()) {
             boolean isOver = !task.isDesired() && (task.isEnded() || !task.isAssigned());
-            if (isOver && !isNeededForUpdateProgress(slot, task, updating)) {
+            if (isOver && !isNeededForUpdateProgress(slot, task, updateStart)) {
                 past.add(task);
             }
         }
-        boolean isHomeless = slot.key().isGlobal()
+        boolean isNodeRemoved = slot.key().isGlobal()
                 && view.nodes().find(new Id<>(slot.key().node())).isEmpty();
         // A finished slot keeps its last task, which shows that the slot is done.
-        boolean isFinished = slot.desired().isEmpty() && !isHomeless;
-        long room = isHomeless
+        boolean isFinished = slot.desired().isEmpty() && !isNodeRemoved;
+        long room = isNodeRemoved
                 ? 0
-                : Math.max(isFinished ? 1 : 0, kept - slot.desired().size());
+                : Math.max(isFinished ? 1 : 0, historyLimit - slot.desired().size());
         for (int i = 0; i < past.size() - room && plan.hasRoom(); i++) {
             plan.delete(Kind.TASK, past.get(i).id());
         }
     }
 
     /// An update needs the last task before its start and the first one after it to measure its progress.
-    private static boolean isNeededForUpdateProgress(Slot slot, Task task, Optional<Instant> updating) {
-        if (updating.isEmpty()) {
+    private static boolean isNeededForUpdateProgress(Slot slot, Task task, Optional<Instant> updateStart) {
+        if (updateStart.isEmpty()) {
             return false;
         }
         int split = 0;
         while (split < slot.tasks().size()
-                && slot.tasks().get(split).meta().createdAt().isBefore(updating.get())) {
+                && slot.tasks().get(split).meta().createdAt().isBefore(updateStart.get())) {
             split++;
         }
-        int place = slot.tasks().indexOf(task);
-        return place == split - 1 || place == split;
+        int index = slot.tasks().indexOf(task);
+        return index == split - 1 || index == split;
     }
 
     /// Must run after tasks were deleted.

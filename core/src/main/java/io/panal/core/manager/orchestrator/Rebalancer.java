@@ -51,7 +51,7 @@ public final class Rebalancer {
     private final Plan.Builder plan;
     private final Updater updater;
     private final Map<Integer, Rebalance.Move> moves = new TreeMap<>();
-    private final NavigableSet<Id<Task>> leaving = new TreeSet<>();
+    private final NavigableSet<Id<Task>> tasksToMove = new TreeSet<>();
 
     /// What a rebalance would do.
     ///
@@ -66,18 +66,18 @@ public final class Rebalancer {
         this.plan = turn.newPlan();
         for (Rebalance.Move move : rebalance.moves()) {
             moves.put(move.slot(), move);
-            leaving.add(move.task());
+            tasksToMove.add(move.task());
         }
-        this.updater = new Updater(service, turn, new OutdatedTasks(view, service, leaving), plan);
+        this.updater = new Updater(service, turn, new OutdatedTasks(view, service, tasksToMove), plan);
     }
 
-    /// @param named the services whose tasks may move; empty for all
-    public static Proposal propose(List<Id<Service>> named, View view) {
+    /// @param serviceIds the services whose tasks may move; empty for all
+    public static Proposal propose(List<Id<Service>> serviceIds, View view) {
         NavigableMap<Id<Service>, List<Task>> movable = new TreeMap<>();
         NavigableMap<Id<Service>, String> staying = new TreeMap<>();
         for (Service service : view.services().all()) {
             boolean isReplicated = service.spec().mode() instanceof ServiceSpec.Mode.Replicated;
-            if (named.isEmpty() ? !isReplicated : !named.contains(service.id())) {
+            if (serviceIds.isEmpty() ? !isReplicated : !serviceIds.contains(service.id())) {
                 continue;
             }
             Optional<String> obstacle =
@@ -196,8 +196,8 @@ public final class Rebalancer {
     }
 
     /// Begins the moves of [#propose].
-    public static void begin(List<Id<Service>> named, Turn turn) {
-        propose(named, turn.view()).moves().byService().forEach((id, moves) -> {
+    public static void begin(List<Id<Service>> serviceIds, Turn turn) {
+        propose(serviceIds, turn.view()).moves().byService().forEach((id, moves) -> {
             Service service = turn.view().services().require(id);
             turn.put(service.withRebalance(Rebalance.start(moves, turn.now())));
             turn.decide(new Decision.RebalanceStart(service, moves.size(), Decision.Initiator.USER));
@@ -225,13 +225,13 @@ public final class Rebalancer {
         UpdateConfig rules = service.spec().updateConfig().orElse(ServiceSpec.DEFAULT_UPDATE);
         Duration monitor = Updater.monitorPeriod(rules);
         List<Updater.SlotProgress> tried = new ArrayList<>();
-        List<Slot> left = new ArrayList<>();
+        List<Slot> remaining = new ArrayList<>();
         for (Slot slot : slots) {
             Updater.SlotProgress progress = updater.progressOf(slot, rebalance.startedAt());
             if (progress.attempt().isPresent()) {
                 tried.add(progress);
             } else if (canMove(slot)) {
-                left.add(slot);
+                remaining.add(slot);
             }
         }
         Optional<Task> failed = updater.decisiveFailure(rules, tried, moves.size());
@@ -243,10 +243,10 @@ public final class Rebalancer {
                                         ? task.status().message()
                                         : task.status().err()))
                 .or(() -> slots.stream().flatMap(this::volumeMoveErrors).findFirst())
-                .or(() -> left.isEmpty()
+                .or(() -> remaining.isEmpty()
                         ? Optional.empty()
                         : Dependencies.findUnmet(service, view).map(Dependencies.UnmetDependency::sentence));
-        if (failure.isPresent() || (left.isEmpty() && updater.countBusySlots(tried, monitor) == 0)) {
+        if (failure.isPresent() || (remaining.isEmpty() && updater.countBusySlots(tried, monitor) == 0)) {
             end(
                     slots,
                     failure.orElse(
@@ -256,12 +256,12 @@ public final class Rebalancer {
         slots.stream().filter(slot -> slot.desired().size() > 1).forEach(this::finishStartFirst);
         long atOnce = rules.parallelism() == 0 ? Long.MAX_VALUE : rules.parallelism();
         long free = atOnce - updater.countBusySlots(tried, rules.delay().orElse(Duration.ZERO));
-        if (left.stream().anyMatch(slot -> !VolumeClaims.of(slot.newest(), view).isEmpty())) {
+        if (remaining.stream().anyMatch(slot -> !VolumeClaims.of(slot.newest(), view).isEmpty())) {
             // A transfer would outlive a failed rebalance, so the previous member must first prove itself.
             free = Math.min(free, 1 - updater.countBusySlots(tried, monitor));
         }
-        for (int i = 0; i < left.size() && i < free && plan.hasRoom(); i++) {
-            move(left.get(i), rules.order());
+        for (int i = 0; i < remaining.size() && i < free && plan.hasRoom(); i++) {
+            move(remaining.get(i), rules.order());
         }
     }
 
@@ -346,7 +346,7 @@ public final class Rebalancer {
     private void end(List<Slot> slots, String reason) {
         for (Slot slot : slots) {
             if (slot.desired().size() > 1
-                    && leaving.contains(slot.desired().getFirst().id())
+                    && tasksToMove.contains(slot.desired().getFirst().id())
                     && plan.hasRoom()) {
                 stopSpareTask(slot);
             }

@@ -35,24 +35,24 @@ public final class ReleaseVerdicts {
     /// For so long a failed release can still succeed: its tasks may only have crashed until their database ran.
     private static final Duration RECOVERY_TIMEOUT = Duration.ofHours(1);
 
-    private static final int CRASH_LOOP = 3;
+    private static final int CRASH_LOOP_THRESHOLD = 3;
     private static final Outcome SUCCESS = new Outcome(Verdict.SUCCEEDED, "", "", false);
 
-    private Instant due = Instant.EPOCH;
+    private Instant nextPollAt = Instant.EPOCH;
     /// The releases of deployers' stacks whose poll is due.
     private final DeferredWork<Id<Revision>> deferred = new DeferredWork<>();
 
     /// Verdicts that judge a release only when one of its updates ends.
     public static ReleaseVerdicts withoutPolling() {
         var verdicts = new ReleaseVerdicts();
-        verdicts.due = Instant.MAX;
+        verdicts.nextPollAt = Instant.MAX;
         return verdicts;
     }
 
     public Optional<Instant> wakeAt(View view) {
         return view.openReleases().isEmpty()
                 ? Optional.empty()
-                : Optional.of(due.isBefore(deferred.wakeAt()) ? due : deferred.wakeAt());
+                : Optional.of(nextPollAt.isBefore(deferred.wakeAt()) ? nextPollAt : deferred.wakeAt());
     }
 
     /// @param examined the services of this turn. The next turn may overwrite the reason of a rollback
@@ -68,7 +68,7 @@ public final class ReleaseVerdicts {
                 .filter(service -> service.isRolledBack() || !Updater.isUnderWay(service))
                 .map(service -> Stacks.of(service, view))
                 .collect(Collectors.toCollection(TreeSet::new));
-        boolean isDue = !due.isAfter(turn.now());
+        boolean isDue = !nextPollAt.isAfter(turn.now());
         long tasks = 0;
         for (Revision carrier : view.openReleases()) {
             StackRelease release = carrier.release().orElseThrow();
@@ -93,7 +93,7 @@ public final class ReleaseVerdicts {
                         .filter(release -> release.judgement().isOpen())
                         .ifPresent(release -> updateVerdict(release, turn.view(), turn)));
         if (isDue) {
-            due = turn.now().plus(POLL_INTERVAL.multipliedBy(1 + tasks / TASKS_PER_INTERVAL));
+            nextPollAt = turn.now().plus(POLL_INTERVAL.multipliedBy(1 + tasks / TASKS_PER_INTERVAL));
         }
     }
 
@@ -211,7 +211,7 @@ public final class ReleaseVerdicts {
             return SUCCESS;
         }
         String name = service.spec().name();
-        if (task.pace().crashes() >= CRASH_LOOP || state == TaskState.FAILED || state == TaskState.REJECTED) {
+        if (task.pace().crashes() >= CRASH_LOOP_THRESHOLD || state == TaskState.FAILED || state == TaskState.REJECTED) {
             return failure(name, "its tasks end" + ended.map(ReleaseVerdicts::errorSuffix).orElse(""));
         }
         return task.isDesired()

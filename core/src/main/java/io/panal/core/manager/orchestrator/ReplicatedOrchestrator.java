@@ -21,7 +21,7 @@ final class ReplicatedOrchestrator {
 
     /// The last tasks in this order are removed first: those that are not running, then those on nodes with many
     /// tasks of the service.
-    private static final Comparator<RankedSlot> BY_WORTH = Comparator.comparing(RankedSlot::idle)
+    private static final Comparator<RankedSlot> KEEP_ORDER = Comparator.comparing(RankedSlot::idle)
             .thenComparingInt(RankedSlot::indexOnNode)
             .thenComparing(ranked -> ranked.slot().key());
 
@@ -65,7 +65,7 @@ final class ReplicatedOrchestrator {
                     .orElse(Integer.MAX_VALUE);
             ranked.add(new RankedSlot(slot, !slot.isRunning(), copy));
         }
-        return ranked.stream().sorted(BY_WORTH).skip(replicas).map(RankedSlot::slot).toList();
+        return ranked.stream().sorted(KEEP_ORDER).skip(replicas).map(RankedSlot::slot).toList();
     }
 
     /// Stops tasks permanently. Deletes tasks without a node immediately.

@@ -53,20 +53,20 @@ final class Restarts {
     /// Stops the tasks of a slot that have ended or may not stay, and creates a replacement if the restart policy
     /// allows it.
     void replaceEndedTasks(Service service, Slot slot, DisruptionBudget budget, Plan.Builder plan) {
-        List<Task> over = new ArrayList<>();
+        List<Task> toStop = new ArrayList<>();
         for (Task task : slot.desired()) {
             if (!isCompletedJobTask(service, task) && (mustLeave(task, budget, plan) || isDueForReplacement(task, plan))) {
-                over.add(task);
+                toStop.add(task);
             }
         }
-        if (over.isEmpty() || !plan.hasRoom()) {
+        if (toStop.isEmpty() || !plan.hasRoom()) {
             return;
         }
-        over.forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
-        List<Task> left =
-                slot.desired().stream().filter(task -> !over.contains(task)).toList();
-        Task last = over.getLast();
-        if (left.isEmpty() || leavesOnlyOldTasks(service, last, left)) {
+        toStop.forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
+        List<Task> remaining =
+                slot.desired().stream().filter(task -> !toStop.contains(task)).toList();
+        Task last = toStop.getLast();
+        if (remaining.isEmpty() || leavesOnlyOldTasks(service, last, remaining)) {
             replace(service, slot, last, plan);
         }
     }
@@ -118,27 +118,27 @@ final class Restarts {
     }
 
     /// Whether the lost task was the new one of a start-first update, so that only old tasks are left.
-    private static boolean leavesOnlyOldTasks(Service service, Task lost, List<Task> left) {
+    private static boolean leavesOnlyOldTasks(Service service, Task lost, List<Task> remaining) {
         Id<Revision> current = service.revision();
         return lost.origin().revision().equals(current)
-                && left.stream().noneMatch(task -> task.origin().revision().equals(current));
+                && remaining.stream().noneMatch(task -> task.origin().revision().equals(current));
     }
 
     private void replace(Service service, Slot slot, Task lost, Plan.Builder plan) {
-        boolean isHomeless = slot.key().isGlobal() && placement.isMisplaced(lost);
+        boolean isGlobalSlotUnusable = slot.key().isGlobal() && placement.isMisplaced(lost);
         // A task that stops for its volume has not ended by itself, so the restart policy does not apply.
-        boolean follows = !lost.isEnded() && placement.mustFollowVolume(lost);
-        if (isHomeless || !(follows || allowsRestart(lost))) {
+        boolean followsVolume = !lost.isEnded() && placement.mustFollowVolume(lost);
+        if (isGlobalSlotUnusable || !(followsVolume || allowsRestart(lost))) {
             return;
         }
         // Failures on the node that a volume leaves say nothing about its next one.
-        boolean startsAnew = placement.mustFollowVolume(lost) && !isPeriodic(lost);
-        int crashes = startsAnew ? 0 : countConsecutiveCrashes(service, lost);
+        boolean resetsBackoff = placement.mustFollowVolume(lost) && !isPeriodic(lost);
+        int crashes = resetsBackoff ? 0 : countConsecutiveCrashes(service, lost);
         // The delay applies only after a failure. A task that lost its node has not failed.
-        Instant start = hasExitedByItself(lost) && !startsAnew
+        Instant start = hasExitedByItself(lost) && !resetsBackoff
                 ? turn.now().plus(restartDelay(policyOf(lost), isPeriodic(lost) ? 0 : crashes))
                 : turn.now();
-        if (lost.status().state() == TaskState.FAILED && !startsAnew && mayNeedQuorum(service)) {
+        if (lost.status().state() == TaskState.FAILED && !resetsBackoff && mayNeedQuorum(service)) {
             start = alignStartWithPeers(
                     service, turn.now().plus(restartDelay(policyOf(lost), Math.min(crashes, MEMBER_CRASHES_MAX))));
         }

@@ -26,12 +26,12 @@ public final class Revisions {
 
     public static Choice forSpec(Id<Service> service, ServiceSpec spec, ImageAccess access, Turn turn) {
         View view = turn.view();
-        Optional<Revision> known = view.revisionsOf(service).stream()
+        Optional<Revision> matching = view.revisionsOf(service).stream()
                 .filter(revision -> revision.matches(spec))
                 .findFirst();
-        Optional<Revision> present =
+        Optional<Revision> current =
                 view.services().find(service).flatMap(found -> view.revisions().find(found.revision()));
-        Revision plain = known.orElseGet(() -> new Revision(
+        Revision plain = matching.orElseGet(() -> new Revision(
                 turn.newId(),
                 Meta.UNSTAMPED,
                 service,
@@ -44,15 +44,15 @@ public final class Revisions {
                 Optional.empty()));
         // The manager that got this request may not be the one that has the image.
         Optional<Revision> ofSameTag =
-                present.filter(revision -> revision.imageName().equals(plain.imageName()));
+                current.filter(revision -> revision.imageName().equals(plain.imageName()));
         // Otherwise whoever may change the image could have the login sent to a server of their own.
-        Optional<Revision> ofSameRegistry = present.filter(revision ->
+        Optional<Revision> ofSameRegistry = current.filter(revision ->
                         ImageNames.domain(revision.imageName()).equals(ImageNames.domain(plain.imageName())))
-                .or(() -> known);
+                .or(() -> matching);
         Revision chosen = plain.withRegistryAuth(sentOrStored(access.registryAuth(), ofSameRegistry.map(Revision::registryAuth)))
                 .withManagerDigest(sentOrStored(
-                        access.managerDigest(), known.or(() -> ofSameTag).map(Revision::managerDigest)));
-        return new Choice(chosen.id(), known.equals(Optional.of(chosen)) ? Optional.empty() : Optional.of(chosen));
+                        access.managerDigest(), matching.or(() -> ofSameTag).map(Revision::managerDigest)));
+        return new Choice(chosen.id(), matching.equals(Optional.of(chosen)) ? Optional.empty() : Optional.of(chosen));
     }
 
     private static String sentOrStored(String sent, Optional<String> stored) {

@@ -15,41 +15,41 @@ import java.util.TreeSet;
 /// hands, which takes it out and files it again.
 final class Rollout {
     /// Outdated slots that wait for their turn.
-    private final NavigableSet<Slot.Key> left = new TreeSet<>();
+    private final NavigableSet<Slot.Key> pending = new TreeSet<>();
 
     /// Slots that may matter in each step, even without a change of their tasks.
     private final NavigableSet<Slot.Key> watched = new TreeSet<>();
 
     /// Slots whose new tasks have started, and whose delay is over, with the time of that start.
-    private final NavigableMap<Slot.Key, Instant> settled = new TreeMap<>();
+    private final NavigableMap<Slot.Key, Instant> updated = new TreeMap<>();
 
     /// The settled slots that had no running task before the update.
-    private final NavigableSet<Slot.Key> unserved = new TreeSet<>();
+    private final NavigableSet<Slot.Key> previouslyDown = new TreeSet<>();
 
     /// How many of the settled slots have each time.
-    private final NavigableMap<Instant, Integer> starts = new TreeMap<>();
+    private final NavigableMap<Instant, Integer> slotCountByStart = new TreeMap<>();
 
     /// Takes a slot out, because its tasks or its node have changed.
     void remove(Slot.Key slot) {
-        left.remove(slot);
+        pending.remove(slot);
         watched.remove(slot);
-        Optional.ofNullable(settled.remove(slot))
-                .ifPresent(since -> starts.computeIfPresent(since, (_, count) -> count == 1 ? null : count - 1));
-        unserved.remove(slot);
+        Optional.ofNullable(updated.remove(slot))
+                .ifPresent(since -> slotCountByStart.computeIfPresent(since, (_, count) -> count == 1 ? null : count - 1));
+        previouslyDown.remove(slot);
     }
 
     /// Takes out the watched slots, and the first of those that wait.
-    List<Slot.Key> takeNext(long waiting) {
+    List<Slot.Key> takeNext(long pendingMax) {
         List<Slot.Key> next = new ArrayList<>(watched);
         watched.clear();
-        for (long i = 0; i < waiting && !left.isEmpty(); i++) {
-            next.add(left.removeFirst());
+        for (long i = 0; i < pendingMax && !pending.isEmpty(); i++) {
+            next.add(pending.removeFirst());
         }
         return next;
     }
 
     void addPending(Slot.Key slot) {
-        left.add(slot);
+        pending.add(slot);
     }
 
     void addWatched(Slot.Key slot) {
@@ -58,23 +58,23 @@ final class Rollout {
 
     /// @param since when its new task began to run
     void addUpdated(Slot.Key slot, boolean wasServed, Instant since) {
-        settled.put(slot, since);
+        updated.put(slot, since);
         if (!wasServed) {
-            unserved.add(slot);
+            previouslyDown.add(slot);
         }
-        starts.merge(since, 1, Integer::sum);
+        slotCountByStart.merge(since, 1, Integer::sum);
     }
 
     /// How many slots here have been or will be tried.
     int size() {
-        return left.size() + settled.size();
+        return pending.size() + updated.size();
     }
 
     int countPreviouslyDown() {
-        return unserved.size();
+        return previouslyDown.size();
     }
 
     Instant lastUpdatedAt() {
-        return starts.isEmpty() ? Instant.EPOCH : starts.lastKey();
+        return slotCountByStart.isEmpty() ? Instant.EPOCH : slotCountByStart.lastKey();
     }
 }

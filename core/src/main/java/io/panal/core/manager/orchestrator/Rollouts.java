@@ -8,19 +8,19 @@ import java.util.TreeMap;
 
 /// The leader's [Rollout] of each service with an update in progress.
 public final class Rollouts {
-    private final NavigableMap<Id<Service>, Rollout> known = new TreeMap<>();
+    private final NavigableMap<Id<Service>, Rollout> byService = new TreeMap<>();
 
     /// The next examination of each service reads all of its slots.
     public void clear() {
-        known.clear();
+        byService.clear();
     }
 
     /// Whoever takes one brings it up to date and keeps it again, or drops it.
     Optional<Rollout> take(Id<Service> service) {
-        return Optional.ofNullable(known.remove(service));
+        return Optional.ofNullable(byService.remove(service));
     }
 
     void put(Id<Service> service, Rollout rollout) {
-        known.put(service, rollout);
+        byService.put(service, rollout);
     }
 }

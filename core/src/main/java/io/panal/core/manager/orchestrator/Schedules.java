@@ -25,7 +25,7 @@ final class Schedules {
     private static final Duration START_TOLERANCE = Duration.ofMinutes(1);
 
     /// Without this limit, a job whose runs never end would fill the cluster.
-    private static final long MOST_AT_ONCE = 10;
+    private static final long CONCURRENT_RUNS_MAX = 10;
 
     private Schedules() {}
 
@@ -37,22 +37,22 @@ final class Schedules {
         }
         Cron cron = times.get();
         Plan.Builder plan = turn.newPlan();
-        Instant shown = turn.wallTime();
+        Instant wallTime = turn.wallTime();
         JobStatus status = service.jobStatus().get();
-        Instant settled = status.settledUntil()
-                .filter(until -> !until.isAfter(shown.plus(CLOCK_CORRECTION)))
-                .orElse(shown);
-        boolean isDue = cron.next(settled).filter(time -> !time.isAfter(shown)).isPresent();
-        boolean isUnsettled = !status.settledUntil().equals(Optional.of(settled));
+        Instant handledUntil = status.settledUntil()
+                .filter(until -> !until.isAfter(wallTime.plus(CLOCK_CORRECTION)))
+                .orElse(wallTime);
+        boolean isDue = cron.next(handledUntil).filter(time -> !time.isAfter(wallTime)).isPresent();
+        boolean isUnsettled = !status.settledUntil().equals(Optional.of(handledUntil));
         if ((isDue || isUnsettled) && plan.hasRoom()) {
-            boolean isLate = cron.next(shown.minus(START_TOLERANCE))
-                    .filter(time -> !time.isAfter(shown))
+            boolean isLate = cron.next(wallTime.minus(START_TOLERANCE))
+                    .filter(time -> !time.isAfter(wallTime))
                     .isEmpty();
             boolean begins = isDue && !isSkipped(schedule.get(), isLate, service, turn);
-            JobStatus next = status.withSettledUntil(shown);
+            JobStatus next = status.withSettledUntil(wallTime);
             plan.put(service.withJobStatus(begins ? next.withNextIteration(turn.now()) : next));
         }
-        cron.next(shown).ifPresent(time -> plan.recheckAt(turn.wakeTimeFor(time)));
+        cron.next(wallTime).ifPresent(time -> plan.recheckAt(turn.wakeTimeFor(time)));
         return plan.build();
     }
 
@@ -69,7 +69,7 @@ final class Schedules {
                                 .map(task -> task.origin().jobIteration())
                                 .distinct()
                                 .count()
-                        >= MOST_AT_ONCE;
+                        >= CONCURRENT_RUNS_MAX;
         };
     }
 }

@@ -34,19 +34,19 @@ public final class ServiceReconciler {
     /// Present if an update is in progress, and not all slots are examined.
     private Optional<Rollout> rollout;
 
-    private Agenda.Scope look;
-    private View sorted;
+    private Agenda.Scope scope;
+    private View groupedView;
     private List<Task> tasks;
     private NavigableMap<Slot.Key, Slot> slots;
 
-    private ServiceReconciler(Agenda.Scope look, Turn turn, Agenda agenda, Rollouts rollouts) {
-        this.id = look.service();
+    private ServiceReconciler(Agenda.Scope scope, Turn turn, Agenda agenda, Rollouts rollouts) {
+        this.id = scope.service();
         this.turn = turn;
         this.agenda = agenda;
         this.rollouts = rollouts;
         Service service = turn.view().services().require(id);
         this.isRebalancing = service.rebalanceUnderWay().isPresent();
-        boolean isInParts = !look.whole()
+        boolean isInParts = !scope.whole()
                 && !isRebalancing
                 && service.spec().extensions().schedule().isEmpty();
         // Tasks that follow another service become outdated without a change of their own.
@@ -54,19 +54,19 @@ public final class ServiceReconciler {
         boolean continues =
                 taken.isPresent() && isInParts && Updater.isUnderWay(service) && !Dependencies.restartsWithDependency(service);
         this.rollout = continues ? taken : Optional.empty();
-        this.look = isInParts && (rollout.isPresent() || !Updater.isUnderWay(service)) ? look : look.withAllSlots();
-        this.sorted = turn.view();
-        this.tasks = tasksInScope(this.look, sorted);
+        this.scope = isInParts && (rollout.isPresent() || !Updater.isUnderWay(service)) ? scope : scope.withAllSlots();
+        this.groupedView = turn.view();
+        this.tasks = tasksInScope(this.scope, groupedView);
         this.slots = Slot.of(tasks);
     }
 
-    public static void reconcile(Agenda.Scope look, Turn turn, Agenda agenda, Rollouts rollouts) {
-        Id<Service> id = look.service();
+    public static void reconcile(Agenda.Scope scope, Turn turn, Agenda agenda, Rollouts rollouts) {
+        Id<Service> id = scope.service();
         if (turn.view().services().find(id).isEmpty()) {
             var _ = rollouts.take(id);
-            turn.apply(orphanTasksOfDeletedNodes(tasksInScope(look, turn.view()), turn));
+            turn.apply(orphanTasksOfDeletedNodes(tasksInScope(scope, turn.view()), turn));
             Plan.Builder end = turn.newPlan();
-            ReplicatedOrchestrator.removeTasks(tasksInScope(look, turn.view()), end);
+            ReplicatedOrchestrator.removeTasks(tasksInScope(scope, turn.view()), end);
             Plan ending = end.build();
             turn.apply(ending);
             ending.askAgain().ifPresent(at -> {
@@ -76,7 +76,7 @@ public final class ServiceReconciler {
             turn.apply(Reaper.deleteUnusedRevisions(id, turn));
             return;
         }
-        new ServiceReconciler(look, turn, agenda, rollouts).runSteps();
+        new ServiceReconciler(scope, turn, agenda, rollouts).runSteps();
     }
 
     private interface Step {
@@ -120,7 +120,7 @@ public final class ServiceReconciler {
     }
 
     private void runStep(Step step) {
-        if (sorted != turn.view()) {
+        if (groupedView != turn.view()) {
             regroupSlots();
         }
         Plan plan = step.reconcile(turn.view().services().require(id), slots);
@@ -134,49 +134,49 @@ public final class ServiceReconciler {
     /// Later steps of an update see what earlier ones have changed, and all slots if the update has ended.
     private void extendScope(Change change) {
         if (change instanceof Change.Put(Task task)) {
-            look.add(task);
+            scope.add(task);
         } else if (change instanceof Change.Put(Service _)) {
-            look = look.withAllSlots();
+            scope = scope.withAllSlots();
         } else if (change instanceof Change.Delete(String kind, String gone)
-                && sorted.find(kind, gone).orElse(null) instanceof Task task) {
-            look.add(task);
+                && groupedView.find(kind, gone).orElse(null) instanceof Task task) {
+            scope.add(task);
         }
     }
 
     private void regroupSlots() {
-        sorted = turn.view();
-        tasks = tasksInScope(look, sorted);
+        groupedView = turn.view();
+        tasks = tasksInScope(scope, groupedView);
         slots = Slot.of(tasks);
     }
 
-    private static List<Task> tasksInScope(Agenda.Scope look, View view) {
-        if (look.whole()) {
-            return List.copyOf(view.tasksOf(look.service()));
+    private static List<Task> tasksInScope(Agenda.Scope scope, View view) {
+        if (scope.whole()) {
+            return List.copyOf(view.tasksOf(scope.service()));
         }
         List<Task> tasks = new ArrayList<>();
-        slotKeysInScope(look).forEach(key -> tasks.addAll(view.tasksIn(look.service(), key.number(), key.node())));
+        slotKeysInScope(scope).forEach(key -> tasks.addAll(view.tasksIn(scope.service(), key.number(), key.node())));
         return tasks;
     }
 
-    private static Stream<Slot.Key> slotKeysInScope(Agenda.Scope look) {
+    private static Stream<Slot.Key> slotKeysInScope(Agenda.Scope scope) {
         return Stream.concat(
-                look.nodes().stream().map(node -> new Slot.Key(Task.Origin.GLOBAL, node.value(), 0)),
-                look.slots().stream().map(Slot.Key::of));
+                scope.nodes().stream().map(node -> new Slot.Key(Task.Origin.GLOBAL, node.value(), 0)),
+                scope.slots().stream().map(Slot.Key::of));
     }
 
     /// The nodes for which a global service is examined, in the order of their ids.
     private Collection<Node> nodesInScope() {
         Table<Node> all = turn.view().nodes();
-        return look.whole()
+        return scope.whole()
                 ? all.all()
-                : look.nodes().stream().flatMap(node -> all.find(node).stream()).toList();
+                : scope.nodes().stream().flatMap(node -> all.find(node).stream()).toList();
     }
 
     /// If one slot is outdated, an update starts, which needs all slots.
     private void widenScopeIfUpdateDue() {
         Service service = turn.view().services().require(id);
-        if (!look.whole() && !Jobs.isJob(service) && Updater.isDue(service, updatableSlots(service, slots), turn)) {
-            look = look.withAllSlots();
+        if (!scope.whole() && !Jobs.isJob(service) && Updater.isDue(service, updatableSlots(service, slots), turn)) {
+            scope = scope.withAllSlots();
             regroupSlots();
         }
     }
@@ -186,13 +186,13 @@ public final class ServiceReconciler {
     }
 
     /// If one slot must be examined again later, the others need not be.
-    private Plan planEachSlot(NavigableMap<Slot.Key, Slot> present, SlotAction care) {
+    private Plan planEachSlot(NavigableMap<Slot.Key, Slot> examinedSlots, SlotAction action) {
         Plan.Builder plan = turn.newPlan();
         Restarts restarts = new Restarts(turn.view(), turn);
-        for (Slot slot : present.values()) {
-            int asked = plan.recheckCount();
-            care.apply(restarts, slot, plan);
-            if (plan.recheckCount() > asked) {
+        for (Slot slot : examinedSlots.values()) {
+            int recheckCount = plan.recheckCount();
+            action.apply(restarts, slot, plan);
+            if (plan.recheckCount() > recheckCount) {
                 agenda.markDirty(slot.newest());
             }
         }
@@ -202,7 +202,7 @@ public final class ServiceReconciler {
     /// If a plan must be computed again later, all slots that it used must be examined again.
     private Plan retainScopeForRecheck(Plan plan) {
         if (plan.askAgain().isPresent()) {
-            agenda.markDirty(look);
+            agenda.markDirty(scope);
         }
         return plan;
     }
@@ -212,7 +212,7 @@ public final class ServiceReconciler {
             case Mode.Replicated replicated -> ReplicatedOrchestrator.reconcile(service, replicated.count(), turn);
             case Mode.Global _ -> retainScopeForRecheck(GlobalOrchestrator.reconcile(service, present, nodesInScope(), turn));
             case Mode.ReplicatedJob job ->
-                retainScopeForRecheck(look.whole() ? Jobs.reconcileReplicated(service, job, turn) : Jobs.reconcileReplicatedByCounts(service, job, turn));
+                retainScopeForRecheck(scope.whole() ? Jobs.reconcileReplicated(service, job, turn) : Jobs.reconcileReplicatedByCounts(service, job, turn));
             case Mode.GlobalJob _ -> retainScopeForRecheck(Jobs.reconcileGlobal(service, tasks, nodesInScope(), turn));
         };
     }
@@ -227,7 +227,7 @@ public final class ServiceReconciler {
         }
         Rollout others = rollout.orElseGet(Rollout::new);
         if (rollout.isPresent()) {
-            slotKeysInScope(look).forEach(others::remove);
+            slotKeysInScope(scope).forEach(others::remove);
             others.takeNext(Updater.pendingSlotsToRead(service, turn)).forEach(this::extendScope);
             regroupSlots();
         }
@@ -238,9 +238,9 @@ public final class ServiceReconciler {
 
     private void extendScope(Slot.Key key) {
         if (key.isGlobal()) {
-            look.nodes().add(new Id<>(key.node()));
+            scope.nodes().add(new Id<>(key.node()));
         } else {
-            look.slots().add(key.number());
+            scope.slots().add(key.number());
         }
     }
 

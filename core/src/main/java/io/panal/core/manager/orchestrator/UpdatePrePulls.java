@@ -30,17 +30,17 @@ public final class UpdatePrePulls {
 
     /// What the task's node must pull before the task stops; empty if the update does not wait for that.
     public static Optional<Assignment.Pull> findRequiredPull(Task task, Service service, View view) {
-        boolean isAsked = Updater.isUnderWay(service)
+        boolean needsPull = Updater.isUnderWay(service)
                 && task.isLive()
                 && !task.origin().revision().equals(service.revision())
                 && Math.min(task.origin().slot(), service.spec().replicas()) <= SLOTS_MAX
                 && Updater.mayStopFirst(task, service, view);
-        if (!isAsked) {
+        if (!needsPull) {
             return Optional.empty();
         }
-        List<TaskImage> present = images(service, view.revisionOf(task));
+        List<TaskImage> currentImages = images(service, view.revisionOf(task));
         List<TaskImage> missing = images(service, view.revisions().require(service.revision())).stream()
-                .filter(image -> present.stream()
+                .filter(image -> currentImages.stream()
                         .noneMatch(known -> known.reference().equals(image.reference())
                                 && known.managerDigest().equals(image.managerDigest())))
                 .toList();

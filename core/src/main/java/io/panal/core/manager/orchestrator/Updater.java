@@ -46,7 +46,7 @@ final class Updater {
     private final DisruptionBudget budget;
 
     /// The slots that this step does not read.
-    private Rollout others = new Rollout();
+    private Rollout cachedSlots = new Rollout();
 
     /// The progress of an update in one slot.
     ///
@@ -74,10 +74,10 @@ final class Updater {
         this.budget = DisruptionBudget.of(service, turn);
     }
 
-    /// @param others the slots that are not in `slots`; an update in progress files these in it too
-    static Plan reconcile(Service service, Collection<Slot> slots, Rollout others, Turn turn) {
+    /// @param cachedSlots the slots that are not in `slots`; an update in progress files these in it too
+    static Plan reconcile(Service service, Collection<Slot> slots, Rollout cachedSlots, Turn turn) {
         Updater updater = new Updater(service, turn);
-        updater.others = others;
+        updater.cachedSlots = cachedSlots;
         return updater.planStep(slots);
     }
 
@@ -151,9 +151,9 @@ final class Updater {
 
     private static UpdateConfig effectiveConfig(Service service, UpdateState state, View view) {
         ServiceSpec spec = service.spec();
-        boolean back = state == UpdateState.ROLLBACK_STARTED;
-        UpdateConfig given = (back ? spec.rollbackConfig() : spec.updateConfig()).orElse(ServiceSpec.DEFAULT_UPDATE);
-        return back ? given : ErrorGate.withMinimumMonitorTime(given, service, view);
+        boolean isRollback = state == UpdateState.ROLLBACK_STARTED;
+        UpdateConfig configured = (isRollback ? spec.rollbackConfig() : spec.updateConfig()).orElse(ServiceSpec.DEFAULT_UPDATE);
+        return isRollback ? configured : ErrorGate.withMinimumMonitorTime(configured, service, view);
     }
 
     /// In start-first order, stops the old task when the new one is running.
@@ -254,16 +254,16 @@ final class Updater {
         Instant since = status.startedAt().orElse(Instant.EPOCH);
         UpdateConfig configuration = effectiveConfig(service, status.state(), view);
         List<SlotProgress> tried = new ArrayList<>();
-        List<SlotProgress> left = new ArrayList<>();
+        List<SlotProgress> remaining = new ArrayList<>();
         List<SlotProgress> all = slots.stream().map(slot -> progressOf(slot, since)).toList();
         for (SlotProgress progress : all) {
             if (progress.attempt().isPresent()) {
                 tried.add(progress);
             } else if (progress.dirty()) {
-                left.add(progress);
+                remaining.add(progress);
             }
         }
-        Optional<Task> failed = decisiveFailure(configuration, tried, tried.size() + left.size() + others.size());
+        Optional<Task> failed = decisiveFailure(configuration, tried, tried.size() + remaining.size() + cachedSlots.size());
         if (failed.isPresent() && shouldDelayFailureAction(failed.get())) {
             all.forEach(progress -> cacheSlot(progress, configuration));
             return;
@@ -278,8 +278,8 @@ final class Updater {
             applyFailureAction(configuration.failureAction(), status, reason.get(), error);
             return;
         }
-        replaceNextSlots(configuration, status, tried, left);
-        if (left.isEmpty()) {
+        replaceNextSlots(configuration, status, tried, remaining);
+        if (remaining.isEmpty()) {
             completeIfStable(status, tried, monitorPeriod(configuration));
         }
         all.forEach(progress -> cacheSlot(progress, configuration));
@@ -298,7 +298,7 @@ final class Updater {
     private void cacheSlot(SlotProgress progress, UpdateConfig configuration) {
         Slot.Key key = progress.slot().key();
         if (progress.slot().desired().size() > 1) {
-            others.addWatched(key);
+            cachedSlots.addWatched(key);
         } else if (progress.attempt().isPresent()) {
             Task attempt = progress.attempt().get();
             boolean isSettled = attempt.status().state() == TaskState.RUNNING
@@ -307,14 +307,14 @@ final class Updater {
                             .plus(configuration.delay().orElse(Duration.ZERO))
                             .isAfter(turn.now());
             if (isSettled) {
-                others.addUpdated(key, progress.served(), startOrStatusTime(attempt));
+                cachedSlots.addUpdated(key, progress.served(), startOrStatusTime(attempt));
             } else {
-                others.addWatched(key);
+                cachedSlots.addWatched(key);
             }
         } else if (progress.dirty() && (progress.isUnscheduled() || isMissingMember(progress))) {
-            others.addWatched(key);
+            cachedSlots.addWatched(key);
         } else if (progress.dirty()) {
-            others.addPending(key);
+            cachedSlots.addPending(key);
         }
     }
 
@@ -352,17 +352,17 @@ final class Updater {
                         .isEmpty();
     }
 
-    private void replaceNextSlots(UpdateConfig configuration, UpdateStatus status, List<SlotProgress> tried, List<SlotProgress> left) {
+    private void replaceNextSlots(UpdateConfig configuration, UpdateStatus status, List<SlotProgress> tried, List<SlotProgress> remaining) {
         long atOnce = configuration.parallelism() == 0 ? Long.MAX_VALUE : configuration.parallelism();
         Duration delay = configuration.delay().orElse(Duration.ZERO);
         long busy = countBusySlots(tried, delay);
         // Slots whose old tasks wait for a node come first. Otherwise these old tasks would take the place of new
         // ones.
-        left.sort(Comparator.comparing(SlotProgress::isUnscheduled)
+        remaining.sort(Comparator.comparing(SlotProgress::isUnscheduled)
                 .thenComparing(this::isMissingMember)
                 .reversed());
-        boolean isHeld = !left.isEmpty() && holdForDependencies(status);
-        for (SlotProgress progress : left) {
+        boolean isHeld = !remaining.isEmpty() && holdForDependencies(status);
+        for (SlotProgress progress : remaining) {
             if (!plan.hasRoom() || (busy >= atOnce && !isMissingMember(progress)) || (isHeld && !progress.isUnscheduled())) {
                 return;
             }
@@ -394,10 +394,10 @@ final class Updater {
     /// message says why.
     private boolean holdForDependencies(UpdateStatus status) {
         Optional<String> awaited = Dependencies.findUnmet(service, view).map(Dependencies.UnmetDependency::sentence);
-        String said = awaited.orElse(status.isHeld() ? "update in progress" : status.message());
-        if (!said.equals(status.message()) || status.isHeld() != awaited.isPresent()) {
+        String message = awaited.orElse(status.isHeld() ? "update in progress" : status.message());
+        if (!message.equals(status.message()) || status.isHeld() != awaited.isPresent()) {
             plan.put(service.withUpdateStatus(new UpdateStatus(
-                    status.state(), status.startedAt(), status.completedAt(), said, awaited.isPresent())));
+                    status.state(), status.startedAt(), status.completedAt(), message, awaited.isPresent())));
         }
         awaited.ifPresent(_ -> plan.recheckAt(turn.now().plus(POLL_INTERVAL)));
         return awaited.isPresent();
@@ -407,7 +407,7 @@ final class Updater {
     /// may wait for a node as before the update.
     long countBusySlots(List<SlotProgress> tried, Duration delay) {
         long waiting = 0;
-        long waitedBefore = others.countPreviouslyDown();
+        long waitedBefore = cachedSlots.countPreviouslyDown();
         long starting = 0;
         for (SlotProgress progress : tried) {
             Task attempt = progress.attempt().orElseThrow();
@@ -475,7 +475,7 @@ final class Updater {
     }
 
     private void completeIfStable(UpdateStatus status, List<SlotProgress> tried, Duration monitor) {
-        Instant monitored = others.lastUpdatedAt().plus(monitor);
+        Instant monitored = cachedSlots.lastUpdatedAt().plus(monitor);
         if (monitored.isAfter(turn.now())) {
             plan.recheckAt(monitored);
         }
@@ -484,12 +484,12 @@ final class Updater {
         if (isUnderWay || tried.stream().anyMatch(progress -> progress.dirty() && mayStillBeUpdated(progress))) {
             return;
         }
-        boolean back = status.state() == UpdateState.ROLLBACK_STARTED;
+        boolean isRollback = status.state() == UpdateState.ROLLBACK_STARTED;
         plan.put(service.withUpdateStatus(new UpdateStatus(
-                back ? UpdateState.ROLLBACK_COMPLETED : UpdateState.COMPLETED,
+                isRollback ? UpdateState.ROLLBACK_COMPLETED : UpdateState.COMPLETED,
                 status.startedAt(),
                 Optional.of(turn.now()),
-                back ? "rollback completed" : "update completed")));
+                isRollback ? "rollback completed" : "update completed")));
     }
 
     /// Other tasks may release resources that a waiting task needs. A port that another replica uses on every
@@ -518,8 +518,8 @@ final class Updater {
     }
 
     private void applyFailureAction(ServiceSpec.FailureAction action, UpdateStatus status, String reason, String error) {
-        boolean back = status.state() == UpdateState.ROLLBACK_STARTED;
-        Optional<Service> target = action == ServiceSpec.FailureAction.ROLLBACK && !back
+        boolean isRollback = status.state() == UpdateState.ROLLBACK_STARTED;
+        Optional<Service> target = action == ServiceSpec.FailureAction.ROLLBACK && !isRollback
                 ? service.previousSpec()
                         .filter(this::areHostOptionsAllowed)
                         .map(spec -> service.withUpdatedSpec(spec, service.revision()))
@@ -542,13 +542,13 @@ final class Updater {
             return;
         }
         plan.put(service.withUpdateStatus(new UpdateStatus(
-                back ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED,
+                isRollback ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED,
                 status.startedAt(),
                 Optional.empty(),
-                "%s paused due to %s".formatted(back ? "rollback" : "update", reason)
+                "%s paused due to %s".formatted(isRollback ? "rollback" : "update", reason)
                         + refusal.map("; it is not rolled back, because "::concat)
                                 .orElse(""))));
-        turn.decide(new Decision.UpdatePause(service, back, reason, error));
+        turn.decide(new Decision.UpdatePause(service, isRollback, reason, error));
     }
 
     private String rollbackWarnings(Service target) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 /// @param mayShrink false while the load may be higher than it looks
 record Demand(double load, Optional<Double> peak, Duration idleTime, boolean mayShrink) {
     /// One task fewer must have room to spare, or a load at the border would take it back at once.
-    private static final double MARGIN = 0.9;
+    private static final double SCALE_DOWN_UTILIZATION_MAX = 0.9;
 
     /// @param count the replica count of an awake service
     /// @return empty if the count stays
@@ -38,7 +38,7 @@ record Demand(double load, Optional<Double> peak, Duration idleTime, boolean may
                             .formatted(Durations.format(policy.idle().toNanos()))));
         }
         long least = Math.max(1, policy.min());
-        return peak.filter(most -> count > least && most <= MARGIN * (count - 1) * policy.target())
+        return peak.filter(most -> count > least && most <= SCALE_DOWN_UTILIZATION_MAX * (count - 1) * policy.target())
                 .map(most -> {
                     long down = Math.max(least, policy.tasksForLoad(most));
                     return new Scaling.Step(

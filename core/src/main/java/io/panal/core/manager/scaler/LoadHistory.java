@@ -15,7 +15,7 @@ import java.util.List;
 public record LoadHistory(long step, List<Point> points, double load, String hold) {
     public static final Duration STEP = Duration.ofSeconds(15);
     public static final LoadHistory NONE = new LoadHistory(0, List.of(), 0, "");
-    private static final int STEPS = 240;
+    private static final int POINTS_MAX = 240;
 
     public record Point(double load, long count) {
         static final Point ASLEEP = new Point(0, 0);
@@ -25,11 +25,11 @@ public record LoadHistory(long step, List<Point> points, double load, String hol
     LoadHistory withSample(Point point, String reason, Instant now) {
         long next = Math.max(step, now.getEpochSecond() / STEP.toSeconds());
         List<Point> all = new ArrayList<>(points);
-        all.addAll(Collections.nCopies(points.isEmpty() ? 1 : (int) Math.min(STEPS, next - step), Point.ASLEEP));
+        all.addAll(Collections.nCopies(points.isEmpty() ? 1 : (int) Math.min(POINTS_MAX, next - step), Point.ASLEEP));
         Point last = all.removeLast();
         all.add(new Point(Math.max(last.load(), point.load()), Math.max(last.count(), point.count())));
         return new LoadHistory(
-                next, List.copyOf(all.subList(Math.max(0, all.size() - STEPS), all.size())), point.load(), reason);
+                next, List.copyOf(all.subList(Math.max(0, all.size() - POINTS_MAX), all.size())), point.load(), reason);
     }
 
     /// The history of a service that has slept since the last point.

@@ -10,28 +10,28 @@ import java.util.Optional;
 
 /// The recent load of one awake service under one policy.
 final class LoadWindow {
-    private static final int SAMPLES = 5;
+    private static final int SAMPLES_PER_MEAN = 5;
 
     /// A load must be beyond the maximum, or within it, for so long before users are told.
-    private static final Duration REPORT_DELAY = Duration.ofSeconds(20);
+    private static final Duration OVERLOAD_REPORT_DELAY = Duration.ofSeconds(20);
 
     private record Peak(Instant at, double load) {}
 
     private final ScalePolicy policy;
-    private Instant began;
+    private Instant observedSince;
     private final Deque<Double> samples = new ArrayDeque<>();
 
     /// Each is higher than all means after it.
     private final Deque<Peak> peaks = new ArrayDeque<>();
-    private Instant used;
-    private boolean isBeyond;
-    private Instant crossed;
+    private Instant lastActiveAt;
+    private boolean isOverloaded;
+    private Instant overloadChangedAt;
 
     LoadWindow(ScalePolicy policy, Instant now) {
         this.policy = policy;
-        began = now;
-        used = now;
-        crossed = now;
+        observedSince = now;
+        lastActiveAt = now;
+        overloadChangedAt = now;
     }
 
     ScalePolicy policy() {
@@ -39,45 +39,45 @@ final class LoadWindow {
     }
 
     void markActive(Instant now) {
-        used = now;
+        lastActiveAt = now;
     }
 
     /// A part of the load is unknown now, so the cooldown begins again.
     void restartObservation(Instant now) {
-        began = now;
-        used = now;
+        observedSince = now;
+        lastActiveAt = now;
     }
 
     Demand add(double load, boolean mayShrink, Instant now) {
         samples.add(load);
-        if (samples.size() > SAMPLES) {
+        if (samples.size() > SAMPLES_PER_MEAN) {
             samples.remove();
         }
-        double mean = samples.stream().mapToDouble(Double::doubleValue).sum() / SAMPLES;
+        double mean = samples.stream().mapToDouble(Double::doubleValue).sum() / SAMPLES_PER_MEAN;
         Instant from = now.minus(policy.cooldown());
         peaks.removeIf(peak -> peak.load() <= mean || peak.at().isBefore(from));
         peaks.add(new Peak(now, mean));
-        if (isBeyond != (policy.tasksForLoad(mean) > policy.max())) {
-            isBeyond = !isBeyond;
-            crossed = now;
+        if (isOverloaded != (policy.tasksForLoad(mean) > policy.max())) {
+            isOverloaded = !isOverloaded;
+            overloadChangedAt = now;
         }
-        boolean isWatched = samples.size() == SAMPLES && !began.isAfter(from);
+        boolean isWatched = samples.size() == SAMPLES_PER_MEAN && !observedSince.isAfter(from);
         // The mean lags behind a load that has just returned.
         return new Demand(
                 mean,
                 isWatched ? Optional.of(Math.max(load, peaks.getFirst().load())) : Optional.empty(),
-                Duration.between(used, now),
+                Duration.between(lastActiveAt, now),
                 mayShrink);
     }
 
     /// The next value of [Scaling#overload].
-    Optional<Scaling.Step> nextOverload(Optional<Scaling.Step> known, double load, Instant now) {
-        if (known.isPresent() == isBeyond || crossed.plus(REPORT_DELAY).isAfter(now)) {
-            return known;
+    Optional<Scaling.Step> nextOverload(Optional<Scaling.Step> current, double load, Instant now) {
+        if (current.isPresent() == isOverloaded || overloadChangedAt.plus(OVERLOAD_REPORT_DELAY).isAfter(now)) {
+            return current;
         }
         long needed = policy.tasksForLoad(load);
-        return isBeyond
-                ? Optional.of(new Scaling.Step(crossed, needed, policy.describe(load) + ": " + needed))
+        return isOverloaded
+                ? Optional.of(new Scaling.Step(overloadChangedAt, needed, policy.describe(load) + ": " + needed))
                 : Optional.empty();
     }
 }

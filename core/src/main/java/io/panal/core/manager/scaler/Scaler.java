@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public final class Scaler {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int PERIODS_MISSED = 3;
-    private static final String ANONYMOUS_FILES =
+    private static final String ANONYMOUS_VOLUME_MESSAGE =
             "sleep would delete the files of its anonymous volume; mount a named volume or a tmpfs there";
 
     private record ReceivedReport(LoadReport report, Instant at) {
@@ -37,36 +37,36 @@ public final class Scaler {
     }
 
     /// The last report of a silent node counts until it is down.
-    private final Map<Id<Node>, ReceivedReport> heard = new LinkedHashMap<>();
+    private final Map<Id<Node>, ReceivedReport> lastReports = new LinkedHashMap<>();
     private final Map<Id<Service>, LoadWindow> windows = new LinkedHashMap<>();
     private final Map<Id<Service>, LoadHistory> histories = new LinkedHashMap<>();
 
     /// Sleeping services for which requests wait. Nodes repeat that, so a lost turn loses nothing.
-    private final Set<Id<Service>> called = new TreeSet<>();
+    private final Set<Id<Service>> servicesToWake = new TreeSet<>();
     private Instant tickAt = Instant.EPOCH;
 
     /// After a jump of the clock, it knows as little as a new leader.
     public void reset() {
-        heard.clear();
+        lastReports.clear();
         windows.clear();
         histories.clear();
         tickAt = Instant.EPOCH;
     }
 
     public void onLoadReported(Id<Node> node, LoadReport report, View view, Instant now) {
-        heard.put(node, new ReceivedReport(report, now));
+        lastReports.put(node, new ReceivedReport(report, now));
         for (String name : report.requests().keySet()) {
             Id<Service> id = new Id<>(name);
             Optional.ofNullable(windows.get(id)).ifPresent(window -> window.markActive(now));
             if (view.services().find(id).filter(Service::isAsleep).isPresent()) {
-                called.add(id);
+                servicesToWake.add(id);
             }
         }
     }
 
     /// When the next turn is needed.
     public Optional<Instant> wakeAt(View view) {
-        if (!called.isEmpty()) {
+        if (!servicesToWake.isEmpty()) {
             return Optional.of(Instant.EPOCH);
         }
         return windows.isEmpty() && view.activeAutoscaledServices().isEmpty() ? Optional.empty() : Optional.of(tickAt);
@@ -78,14 +78,14 @@ public final class Scaler {
             return Optional.empty();
         }
         View view = turn.view();
-        for (Id<Service> id : called) {
+        for (Id<Service> id : servicesToWake) {
             windows.remove(id);
             view.services()
                     .find(id)
                     .filter(Service::isAsleep)
                     .ifPresent(service -> applyStep(new Scaling.Step(turn.now(), 1, "a request waits: 1"), service, turn));
         }
-        called.clear();
+        servicesToWake.clear();
         if (tickAt.isAfter(turn.now())) {
             return Optional.empty();
         }
@@ -96,7 +96,7 @@ public final class Scaler {
     }
 
     private void tick(View view, Turn turn) {
-        heard.keySet()
+        lastReports.keySet()
                 .removeIf(node -> view.nodes()
                         .find(node)
                         .filter(stored -> !stored.isDown())
@@ -114,7 +114,7 @@ public final class Scaler {
                         .filter(spec -> spec.replicas() > 0)
                         .flatMap(ServiceSpec::scalePolicy)
                         .equals(Optional.of(known.getValue().policy())));
-        heard.values().stream()
+        lastReports.values().stream()
                 .filter(latest -> !latest.isFresh(view, turn.now()))
                 .flatMap(latest -> Stream.concat(
                         latest.report().requests().keySet().stream(), latest.report().millicores().keySet().stream()))
@@ -151,14 +151,14 @@ public final class Scaler {
                             .withSample(
                                     new LoadHistory.Point(
                                             demand.load(), service.spec().replicas()),
-                                    hold.orElse(staysAwake && service.spec().replicas() == 1 ? ANONYMOUS_FILES : ""),
+                                    hold.orElse(staysAwake && service.spec().replicas() == 1 ? ANONYMOUS_VOLUME_MESSAGE : ""),
                                     turn.wallTime()));
         }
     }
 
     private Map<String, Map<Id<Node>, Integer>> byService(Function<LoadReport, Map<String, Integer>> measure) {
         Map<String, Map<Id<Node>, Integer>> loads = new LinkedHashMap<>();
-        heard.forEach((node, latest) -> measure.apply(latest.report())
+        lastReports.forEach((node, latest) -> measure.apply(latest.report())
                 .forEach((service, load) -> loads.computeIfAbsent(service, _ -> new LinkedHashMap<>())
                         .put(node, load)));
         return loads;
@@ -172,18 +172,18 @@ public final class Scaler {
     /// Any node's proxy may get all requests. Other workers count as far as the tasks have connections.
     private double requestLoad(Map<Id<Node>, Integer> open, Service service, View view) {
         double all = open.values().stream().mapToDouble(Integer::doubleValue).sum();
-        double believed = sumTrustedLoads(open, service, view);
-        if (believed == all) {
+        double trusted = sumTrustedLoads(open, service, view);
+        if (trusted == all) {
             return all;
         }
         double connections = nodesRunning(service, view)
                 .map(Node::id)
                 .distinct()
-                .flatMap(node -> Stream.ofNullable(heard.get(node)))
+                .flatMap(node -> Stream.ofNullable(lastReports.get(node)))
                 .mapToDouble(
                         latest -> latest.report().connectionsOf(service.id().value()))
                 .sum();
-        return Math.clamp(Math.max(1, connections), believed, all);
+        return Math.clamp(Math.max(1, connections), trusted, all);
     }
 
     private static double sumTrustedLoads(Map<Id<Node>, Integer> loads, Service service, View view) {
@@ -210,7 +210,7 @@ public final class Scaler {
 
     private boolean hasAnonymousFiles(Service service, View view) {
         return nodesRunning(service, view)
-                .flatMap(node -> Stream.ofNullable(heard.get(node.id())))
+                .flatMap(node -> Stream.ofNullable(lastReports.get(node.id())))
                 .anyMatch(last ->
                         last.report().withAnonymousFiles().contains(service.id().value()));
     }
@@ -224,7 +224,7 @@ public final class Scaler {
     private Optional<String> describeUnreportingNode(Stream<Node> nodes, View view, Instant now) {
 
         return nodes.filter(node -> !node.isDown()
-                        && Optional.ofNullable(heard.get(node.id()))
+                        && Optional.ofNullable(lastReports.get(node.id()))
                                 .filter(latest -> latest.isFresh(view, now))
                                 .isEmpty())
                 .findFirst()
@@ -232,7 +232,7 @@ public final class Scaler {
     }
 
     private static void applyDemand(Service service, LoadWindow window, Demand demand, Turn turn) {
-        Scaling known = service.scaling().orElse(Scaling.NONE);
+        Scaling current = service.scaling().orElse(Scaling.NONE);
         long count = service.spec().replicas();
         demand.nextStep(window.policy(), count, turn.now())
                 .ifPresentOrElse(
@@ -240,7 +240,7 @@ public final class Scaler {
                         () -> store(
                                 service,
                                 count,
-                                known.withOverload(window.nextOverload(known.overload(), demand.load(), turn.now())),
+                                current.withOverload(window.nextOverload(current.overload(), demand.load(), turn.now())),
                                 turn));
     }
 

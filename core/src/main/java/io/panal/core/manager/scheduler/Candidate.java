@@ -14,7 +14,7 @@ import java.util.Optional;
 final class Candidate {
     /// Sorts nodes by the service's recent failures, by its tasks, by all tasks, and by id. The best node comes
     /// first.
-    static final Comparator<Candidate> BEST = (one, other) -> {
+    static final Comparator<Candidate> BEST_FIRST = (one, other) -> {
         int order = Integer.compare(one.failures, other.failures);
         order = order != 0 ? order : Integer.compare(one.replicas, other.replicas);
         order = order != 0 ? order : Integer.compare(one.load.tasks(), other.load.tasks());
@@ -89,10 +89,10 @@ final class Candidate {
         if (requested.generic().isEmpty()) {
             return true;
         }
-        Map<String, Long> things = Reservation.countByKind(capacity.genericResources());
+        Map<String, Long> genericCapacity = Reservation.countByKind(capacity.genericResources());
         return requested.generic().entrySet().stream()
-                .allMatch(each -> each.getValue()
-                        <= things.getOrDefault(each.getKey(), 0L)
-                                - load.generic().getOrDefault(each.getKey(), 0L));
+                .allMatch(entry -> entry.getValue()
+                        <= genericCapacity.getOrDefault(entry.getKey(), 0L)
+                                - load.generic().getOrDefault(entry.getKey(), 0L));
     }
 }

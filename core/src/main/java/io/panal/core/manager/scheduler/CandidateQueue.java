@@ -7,23 +7,23 @@ import java.util.PriorityQueue;
 /// The nodes that meet a need, best first. The order changes with each task that a node receives.
 final class CandidateQueue {
     private final PlacementRequirements need;
-    private final PriorityQueue<Candidate> known = new PriorityQueue<>(Candidate.BEST);
-    private final Iterator<Candidate> others;
-    private Optional<Candidate> next = Optional.empty();
+    private final PriorityQueue<Candidate> heap = new PriorityQueue<>(Candidate.BEST_FIRST);
+    private final Iterator<Candidate> remaining;
+    private Optional<Candidate> lookahead = Optional.empty();
 
-    /// @param others further nodes, best first; the queue reads only as many as it needs
-    CandidateQueue(PlacementRequirements need, Iterator<Candidate> others) {
+    /// @param remaining further nodes, best first; the queue reads only as many as it needs
+    CandidateQueue(PlacementRequirements need, Iterator<Candidate> remaining) {
         this.need = need;
-        this.others = others;
+        this.remaining = remaining;
         advanceLookahead();
     }
 
     private void advanceLookahead() {
-        next = others.hasNext() ? Optional.of(others.next()) : Optional.empty();
+        lookahead = remaining.hasNext() ? Optional.of(remaining.next()) : Optional.empty();
     }
 
     void add(Candidate candidate) {
-        known.add(candidate);
+        heap.add(candidate);
     }
 
     /// Assigns a task to the best node that has room for it, and returns the node.
@@ -32,7 +32,7 @@ final class CandidateQueue {
             // A full node stays full, because a turn only adds tasks.
             if (best.get().refusal(need).isEmpty()) {
                 best.get().place(need);
-                known.add(best.get());
+                heap.add(best.get());
                 return best;
             }
         }
@@ -40,12 +40,12 @@ final class CandidateQueue {
     }
 
     private Optional<Candidate> pollBest() {
-        Optional<Candidate> stranger =
-                next.filter(other -> known.isEmpty() || Candidate.BEST.compare(other, known.element()) < 0);
-        if (stranger.isEmpty()) {
-            return Optional.ofNullable(known.poll());
+        Optional<Candidate> betterLookahead =
+                lookahead.filter(other -> heap.isEmpty() || Candidate.BEST_FIRST.compare(other, heap.element()) < 0);
+        if (betterLookahead.isEmpty()) {
+            return Optional.ofNullable(heap.poll());
         }
         advanceLookahead();
-        return stranger;
+        return betterLookahead;
     }
 }

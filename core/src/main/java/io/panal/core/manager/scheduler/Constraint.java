@@ -80,7 +80,7 @@ public record Constraint(String key, boolean equal, String value) {
         }
         if (lower.startsWith(ENGINE_LABEL)) {
             return matchesValue(
-                    label(node.description().map(said -> said.engine().labels()).orElse(Map.of()), ENGINE_LABEL));
+                    label(node.description().map(description -> description.engine().labels()).orElse(Map.of()), ENGINE_LABEL));
         }
         Optional<TaskSpec.Platform> platform = node.description().map(Node.Description::platform);
         return switch (lower) {

@@ -28,10 +28,10 @@ public final class DisruptionBudget {
 
     private final Service service;
     private final View view;
-    private final Predicate<Id<Node>> isHeard;
-    private final Predicate<Instant> isMonitored;
+    private final Predicate<Id<Node>> isNodeResponsive;
+    private final Predicate<Instant> isInMonitorPeriod;
     /// By [Task#slotName]. Filled at the first question, because that reads all tasks of the service.
-    private final Map<String, UnavailableMember> missing = new TreeMap<>();
+    private final Map<String, UnavailableMember> unavailable = new TreeMap<>();
 
     private boolean isCounted;
 
@@ -42,11 +42,11 @@ public final class DisruptionBudget {
     /// @param node where the member is or belongs
     public record UnavailableMember(String phrase, Instant since, boolean isTransient, Optional<Node> node) {}
 
-    private DisruptionBudget(Service service, View view, Predicate<Id<Node>> isHeard, Predicate<Instant> isMonitored) {
+    private DisruptionBudget(Service service, View view, Predicate<Id<Node>> isNodeResponsive, Predicate<Instant> isInMonitorPeriod) {
         this.service = service;
         this.view = view;
-        this.isHeard = isHeard;
-        this.isMonitored = isMonitored;
+        this.isNodeResponsive = isNodeResponsive;
+        this.isInMonitorPeriod = isInMonitorPeriod;
     }
 
     public static DisruptionBudget of(Service service, Turn turn) {
@@ -128,22 +128,22 @@ public final class DisruptionBudget {
         if (!isCounted) {
             isCounted = true;
             Map<String, Task> members = Members.of(service, view);
-            members.forEach((place, task) -> findUnavailability(task).ifPresent(found -> missing.put(place, found)));
-            long unborn = Math.min(
+            members.forEach((place, task) -> findUnavailability(task).ifPresent(found -> unavailable.put(place, found)));
+            long uncreated = Math.min(
                     service.spec().replicas() - members.size(),
                     service.spec().maxUnavailable().orElse(0));
-            for (int i = 0; i < unborn; i++) {
-                missing.put("+" + i, new UnavailableMember("a new task", service.meta().updatedAt(), true, Optional.empty()));
+            for (int i = 0; i < uncreated; i++) {
+                unavailable.put("+" + i, new UnavailableMember("a new task", service.meta().updatedAt(), true, Optional.empty()));
             }
         }
-        return missing;
+        return unavailable;
     }
 
     private Optional<UnavailableMember> findUnavailability(Task task) {
         if (!protects(task)) {
             return Optional.of(explainUnready(task));
         }
-        if (!isHeard.test(task.nodeId().orElseThrow())) {
+        if (!isNodeResponsive.test(task.nodeId().orElseThrow())) {
             return Optional.of(unavailableMember(task, "whose node does not respond", true));
         }
         for (VolumeUse use : VolumeClaims.uses(task, view)) {
@@ -154,7 +154,7 @@ public final class DisruptionBudget {
         }
         return task.pace()
                 .runningSince()
-                .filter(isMonitored)
+                .filter(isInMonitorPeriod)
                 .map(_ -> unavailableMember(
                         task,
                         "which must first be ready for %d s"
@@ -197,8 +197,8 @@ public final class DisruptionBudget {
                 : unavailableMember(task, "which has no node", false);
     }
 
-    private UnavailableMember unavailableMember(Task task, String clause, boolean isPassing) {
-        return new UnavailableMember(memberName(task) + ", " + clause, task.meta().updatedAt(), isPassing, nodeOf(task));
+    private UnavailableMember unavailableMember(Task task, String clause, boolean isTransient) {
+        return new UnavailableMember(memberName(task) + ", " + clause, task.meta().updatedAt(), isTransient, nodeOf(task));
     }
 
     /// Such as `etcd.3`, or `etcd.server-2` for a global service.

@@ -21,7 +21,7 @@ public final class Filters {
                 spec.placement().map(TaskSpec.Placement::platforms).orElse(List.of());
         return platforms.isEmpty()
                 || node.description()
-                        .filter(said -> platforms.stream().anyMatch(requested -> fits(requested, said.platform())))
+                        .filter(description -> platforms.stream().anyMatch(requested -> fits(requested, description.platform())))
                         .isPresent();
     }
 

@@ -17,14 +17,14 @@ enum NodeRejection {
     MAX_REPLICAS("max replicas per node limit exceed"),
     DAEMON_MEMORY("no daemon memory for more secrets, configs and specs on %d %s");
 
-    private final String words;
+    private final String messageFormat;
 
-    NodeRejection(String words) {
-        this.words = words;
+    NodeRejection(String messageFormat) {
+        this.messageFormat = messageFormat;
     }
 
     private String formatMessage(int nodes) {
-        return words.formatted(nodes, nodes == 1 ? "node" : "nodes");
+        return messageFormat.formatted(nodes, nodes == 1 ? "node" : "nodes");
     }
 
     /// Returns `no suitable node (insufficient resources on 2 nodes)`, with the most frequent reason first.

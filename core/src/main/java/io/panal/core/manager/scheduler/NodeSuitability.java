@@ -30,12 +30,12 @@ public final class NodeSuitability {
     private final PlacementRequirements need;
     private final Optional<HostRequirements> requirements;
 
-    NodeSuitability(View view, PlacementRequirements need) {
+    NodeSuitability(View view, PlacementRequirements placementRequirements) {
         this.view = view;
-        this.need = need;
+        this.need = placementRequirements;
         this.requirements = view.services()
-                .find(need.service())
-                .filter(service -> service.revision().equals(need.revision().id()))
+                .find(placementRequirements.service())
+                .filter(service -> service.revision().equals(placementRequirements.revision().id()))
                 .flatMap(service -> HostRequirements.of(service, view));
     }
 
@@ -192,20 +192,20 @@ public final class NodeSuitability {
                 + node.spec().availability().word();
     }
 
-    private static String describeShortage(ResourceShortage lack) {
-        long free = Math.max(0, lack.free());
-        return switch (lack.kind()) {
+    private static String describeShortage(ResourceShortage shortage) {
+        long free = Math.max(0, shortage.free());
+        return switch (shortage.kind()) {
             case ResourceShortage.CPU ->
-                "needs %s CPU, has %s of %s free".formatted(formatCpus(lack.requested()), formatCpus(free), formatCpus(lack.capacity()));
+                "needs %s CPU, has %s of %s free".formatted(formatCpus(shortage.requested()), formatCpus(free), formatCpus(shortage.capacity()));
             case ResourceShortage.MEMORY ->
                 "needs %s of memory, has %s of %s free"
-                        .formatted(formatMemory(lack.requested()), formatMemory(free), formatMemory(lack.capacity()));
-            case String kind -> "needs %d %s, has %d of %d free".formatted(lack.requested(), kind, free, lack.capacity());
+                        .formatted(formatMemory(shortage.requested()), formatMemory(free), formatMemory(shortage.capacity()));
+            case String kind -> "needs %d %s, has %d of %d free".formatted(shortage.requested(), kind, free, shortage.capacity());
         };
     }
 
-    private static String formatCpus(long billionths) {
-        return formatQuotient(billionths, 1_000_000_000L);
+    private static String formatCpus(long nanoCpus) {
+        return formatQuotient(nanoCpus, 1_000_000_000L);
     }
 
     private static String formatMemory(long bytes) {
@@ -230,7 +230,7 @@ public final class NodeSuitability {
     }
 
     private String describePlatformMismatch(Node node) {
-        String platform = node.description().map(said -> formatPlatform(said.platform())).orElse("of an unknown platform");
+        String platform = node.description().map(description -> formatPlatform(description.platform())).orElse("of an unknown platform");
         String requested =
                 need.revision().spec().placement().map(TaskSpec.Placement::platforms).orElse(List.of()).stream()
                         .map(NodeSuitability::formatPlatform)

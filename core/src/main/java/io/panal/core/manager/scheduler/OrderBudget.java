@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 /// stacks that are within their shares could together send a node more than it can take.
 final class OrderBudget implements Predicate<Node> {
     /// The orders may take one part in so many of the node's heap.
-    private static final int HEAP_PARTS = 12;
+    private static final int HEAP_DIVISOR = 12;
     /// The leader ends a session for which more than 32 MiB wait.
     private static final long BYTES_MAX = 28 << 20;
     /// An ordinary task fits everywhere, so that large ones cannot keep it off a node.
@@ -31,7 +31,7 @@ final class OrderBudget implements Predicate<Node> {
     private final Service service;
     private final Id<Revision> revision;
     private final View view;
-    private final Map<Id<Node>, Boolean> verdicts = new LinkedHashMap<>();
+    private final Map<Id<Node>, Boolean> hasRoomByNode = new LinkedHashMap<>();
 
     private OrderBudget(Service service, Id<Revision> revision, View view) {
         this.service = service;
@@ -51,9 +51,9 @@ final class OrderBudget implements Predicate<Node> {
 
     @Override
     public boolean test(Node node) {
-        long bytesMax = Math.min(BYTES_MAX, node.heapBytes() / HEAP_PARTS);
+        long bytesMax = Math.min(BYTES_MAX, node.heapBytes() / HEAP_DIVISOR);
         return view.footprints().total().objectBytes() <= bytesMax
-                || verdicts.computeIfAbsent(node.id(), id -> measureOrders(id) <= bytesMax);
+                || hasRoomByNode.computeIfAbsent(node.id(), id -> measureOrders(id) <= bytesMax);
     }
 
     /// Returns the size of the node's orders if it got all tasks of the service.

@@ -74,9 +74,9 @@ final class PinnedTasks {
         }
     }
 
-    /// @param anywhere chooses a node for a task whose volumes have none
+    /// @param chooseNode chooses a node for a task whose volumes have none
     /// @return false if nothing binds the task, and no node suits it
-    boolean place(Task task, PlacementRequirements need, Supplier<Optional<Id<Node>>> anywhere) {
+    boolean place(Task task, PlacementRequirements need, Supplier<Optional<Id<Node>>> chooseNode) {
         List<String> names = bindingVolumeNames(task, turn.view());
         Optional<Volume> bound =
                 volumes(names).stream().filter(PinnedTasks::hasOwnerOrTransfer).findFirst();
@@ -86,7 +86,7 @@ final class PinnedTasks {
             return true;
         }
         Optional<Node> node = bound.isEmpty()
-                ? chooseInitialNode(names, anywhere)
+                ? chooseInitialNode(names, chooseNode)
                 : bound.flatMap(Volume::owner).flatMap(turn.view().nodes()::find);
         if (bound.isEmpty() && node.isEmpty()) {
             return false;
@@ -170,7 +170,7 @@ final class PinnedTasks {
 
     /// The first node of volumes: where other volumes of their services are, or where files of such a name are,
     /// even if the task cannot run there; otherwise a node that suits all their services.
-    private Optional<Node> chooseInitialNode(List<String> names, Supplier<Optional<Id<Node>>> anywhere) {
+    private Optional<Node> chooseInitialNode(List<String> names, Supplier<Optional<Id<Node>>> chooseNode) {
         View view = turn.view();
         VolumeClaims.Group group = VolumeClaims.group(names.getFirst(), view);
         List<Node> filled = unclaimed.holders(names, Volume.Content.FILLED, view);
@@ -182,7 +182,7 @@ final class PinnedTasks {
                 .findFirst()
                 .or(() -> VolumeDestinations.chooseAmong(unclaimed.holders(names, Volume.Content.EMPTY, view), group, "", view))
                 .or(() -> group.services().size() > 1 ? VolumeDestinations.forGroup(group, "", view) : Optional.empty())
-                .or(() -> anywhere.get().flatMap(view.nodes()::find));
+                .or(() -> chooseNode.get().flatMap(view.nodes()::find));
     }
 
     /// A volume whose files are on another node stays there, so that the task does not start with an empty one.

@@ -30,14 +30,14 @@ import java.util.stream.IntStream;
 /// counts on resources that another one frees, because services move at their own pace.
 public final class RebalancePlanner {
     /// The moves of all services are one entry of the log.
-    private static final int MOST_MOVES = 1_000;
+    private static final int MOVES_MAX = 1_000;
 
-    private static final int MOST_SERVICES = 100;
+    private static final int SERVICES_MAX = 100;
 
     private final View view;
     private final Map<Id<Node>, Load> loads = new TreeMap<>();
     private final NavigableMap<Id<Service>, List<Rebalance.Move>> moves = new TreeMap<>();
-    private int count;
+    private int moveCount;
 
     /// @param isPartial whether there may be more to move than one rebalance can hold
     public record Moves(NavigableMap<Id<Service>, List<Rebalance.Move>> byService, boolean isPartial) {}
@@ -46,7 +46,7 @@ public final class RebalancePlanner {
     private final class ServiceLayout {
         private final PlacementRequirements need;
         private final NodeSuitability suitability;
-        private final List<String> labels;
+        private final List<String> spreadLabels;
         private final CopyNodes copyNodes;
         /// Even numbers of tasks are not worth a copy of a volume.
         private final boolean hasVolumes;
@@ -63,7 +63,7 @@ public final class RebalancePlanner {
                     .toList();
             hasVolumes = !volumes.isEmpty();
             copyNodes = hasVolumes ? CopyNodes.of(volumes, view) : new CopyNodes(List.of());
-            labels = Spread.preferenceLabels(need.revision().spec());
+            spreadLabels = Spread.preferenceLabels(need.revision().spec());
             tasks.forEach(task -> movable.computeIfAbsent(task.nodeId().orElseThrow(), _ -> new ArrayDeque<>())
                     .add(task));
             view.loads()
@@ -74,9 +74,9 @@ public final class RebalancePlanner {
         /// Names the nodes that have the same values as this one for the labels up to a level; below the last
         /// label, each node is a branch.
         String branchKey(Node node, int level) {
-            return level == labels.size()
+            return level == spreadLabels.size()
                     ? node.id().value()
-                    : labels.subList(0, level + 1).stream()
+                    : spreadLabels.subList(0, level + 1).stream()
                             .map(label -> "\0" + Spread.labelValue(node, label))
                             .collect(Collectors.joining());
         }
@@ -85,9 +85,9 @@ public final class RebalancePlanner {
             return replicas.getOrDefault(branchKey(node, level), 0);
         }
 
-        void add(Node node, int more) {
-            for (int level = 0; level <= labels.size(); level++) {
-                replicas.merge(branchKey(node, level), more, Integer::sum);
+        void add(Node node, int delta) {
+            for (int level = 0; level <= spreadLabels.size(); level++) {
+                replicas.merge(branchKey(node, level), delta, Integer::sum);
             }
         }
 
@@ -100,7 +100,7 @@ public final class RebalancePlanner {
             return !node.isImpaired()
                     && copyNodes.allows(node)
                     && suitability.hostObstacle(node).isEmpty()
-                    && new Candidate(node, load(node.id()), 0, replicasInBranch(node, labels.size()))
+                    && new Candidate(node, load(node.id()), 0, replicasInBranch(node, spreadLabels.size()))
                             .refusal(need)
                             .isEmpty();
         }
@@ -108,13 +108,13 @@ public final class RebalancePlanner {
         /// Nodes in emptier branches come first, from a level downwards.
         Comparator<Node> emptiestFirst(int level) {
             Comparator<Node> order = Comparator.comparingInt(node -> replicasInBranch(node, level));
-            return level < labels.size()
+            return level < spreadLabels.size()
                     ? order.thenComparing(emptiestFirst(level + 1))
                     : order.thenComparingInt(node -> load(node.id()).tasks());
         }
 
         boolean staysSpread(Node from, Node to) {
-            return IntStream.rangeClosed(0, labels.size())
+            return IntStream.rangeClosed(0, spreadLabels.size())
                     .allMatch(level -> branchKey(from, level).equals(branchKey(to, level))
                             || replicasInBranch(from, level) > replicasInBranch(to, level));
         }
@@ -176,7 +176,7 @@ public final class RebalancePlanner {
     }
 
     private boolean isFull() {
-        return count >= MOST_MOVES || moves.size() >= MOST_SERVICES;
+        return moveCount >= MOVES_MAX || moves.size() >= SERVICES_MAX;
     }
 
     private Load load(Id<Node> node) {
@@ -195,7 +195,7 @@ public final class RebalancePlanner {
             }
             move(layout, from.get(), to.get());
         }
-        if (level < layout.labels.size()) {
+        if (level < layout.spreadLabels.size()) {
             nodes.stream()
                     .collect(Collectors.groupingBy(
                             node -> layout.branchKey(node, level), TreeMap::new, Collectors.toList()))
@@ -207,23 +207,23 @@ public final class RebalancePlanner {
     private void equalizeTaskCounts(List<ServiceLayout> layouts, List<Node> nodes) {
         Comparator<Node> byTasks =
                 Comparator.comparingInt(node -> load(node.id()).tasks());
-        List<Node> givers = new ArrayList<>(nodes);
-        List<Node> takers = new ArrayList<>(nodes);
-        while (!givers.isEmpty() && !isFull()) {
-            givers.sort(byTasks);
-            takers.sort(byTasks);
-            if (!tryMoveFrom(givers.getLast(), takers, layouts)) {
-                givers.removeLast();
+        List<Node> sources = new ArrayList<>(nodes);
+        List<Node> targets = new ArrayList<>(nodes);
+        while (!sources.isEmpty() && !isFull()) {
+            sources.sort(byTasks);
+            targets.sort(byTasks);
+            if (!tryMoveFrom(sources.getLast(), targets, layouts)) {
+                sources.removeLast();
             }
         }
     }
 
     /// Moves one task from a node to one that has at least two tasks less.
     ///
-    /// @param takers the emptiest first
+    /// @param targets the emptiest first
     /// @return whether there is such a move
-    private boolean tryMoveFrom(Node from, List<Node> takers, List<ServiceLayout> layouts) {
-        for (Node to : takers) {
+    private boolean tryMoveFrom(Node from, List<Node> targets, List<ServiceLayout> layouts) {
+        for (Node to : targets) {
             if (load(from.id()).tasks() - load(to.id()).tasks() < 2) {
                 break;
             }
@@ -244,7 +244,7 @@ public final class RebalancePlanner {
         layout.add(to, 1);
         applyToLoads(move, layout.need.reserved());
         moves.computeIfAbsent(task.serviceId(), _ -> new ArrayList<>()).add(move);
-        count++;
+        moveCount++;
     }
 
     private void applyToLoads(Rebalance.Move move, Reservation reserved) {

@@ -22,21 +22,21 @@ record ResourceShortage(String kind, long requested, long free, long capacity) {
         return checkResource(CPU, requested.nanoCpus(), load.nanoCpus(), capacity.nanoCpus())
                 .or(() -> checkResource(MEMORY, requested.memoryBytes(), load.memoryBytes(), capacity.memoryBytes()))
                 .or(() -> {
-                    Map<String, Long> things = Reservation.countByKind(capacity.genericResources());
+                    Map<String, Long> genericCapacity = Reservation.countByKind(capacity.genericResources());
                     return requested.generic().entrySet().stream()
-                            .flatMap(each -> checkResource(
-                                    each.getKey(),
-                                    each.getValue(),
-                                    load.generic().getOrDefault(each.getKey(), 0L),
-                                    things.getOrDefault(each.getKey(), 0L))
+                            .flatMap(entry -> checkResource(
+                                    entry.getKey(),
+                                    entry.getValue(),
+                                    load.generic().getOrDefault(entry.getKey(), 0L),
+                                    genericCapacity.getOrDefault(entry.getKey(), 0L))
                                     .stream())
                             .findFirst();
                 });
     }
 
-    private static Optional<ResourceShortage> checkResource(String kind, long requested, long used, long all) {
-        return requested > Math.max(0, all - used)
-                ? Optional.of(new ResourceShortage(kind, requested, all - used, all))
+    private static Optional<ResourceShortage> checkResource(String kind, long requested, long used, long capacity) {
+        return requested > Math.max(0, capacity - used)
+                ? Optional.of(new ResourceShortage(kind, requested, capacity - used, capacity))
                 : Optional.empty();
     }
 }

@@ -53,12 +53,12 @@ public final class Scheduler {
     }
 
     /// Whether a task that has found no node would find one now, or be refused for other reasons.
-    public static boolean wouldRetryDiffer(Task refused, View view) {
+    public static boolean wouldRetryDiffer(Task task, View view) {
         NavigableMap<NodeRejection, Integer> counts = countRejections(
-                PlacementRequirements.forScheduling(view.revisionOf(refused), view), view.nodes().all(), view);
+                PlacementRequirements.forScheduling(view.revisionOf(task), view), view.nodes().all(), view);
         return counts.values().stream().mapToInt(Integer::intValue).sum()
                         < view.nodes().size()
-                || !NodeRejection.summarize(counts).equals(refused.status().err());
+                || !NodeRejection.summarize(counts).equals(task.status().err());
     }
 
     /// Whether one of the nodes accepts a task of the revision.
@@ -75,10 +75,10 @@ public final class Scheduler {
             group.getValue().stream()
                     .filter(task -> task.nodeId().isPresent())
                     .forEach(task -> assignToFixedNode(task, task.nodeId(), need));
-            List<Task> homeless = group.getValue().stream()
+            List<Task> withoutNode = group.getValue().stream()
                     .filter(task -> task.nodeId().isEmpty())
                     .toList();
-            List<Task> free = placeRebalancedTasks(placeTasksWithVolumes(homeless, need), need);
+            List<Task> free = placeRebalancedTasks(placeTasksWithVolumes(withoutNode, need), need);
             if (!free.isEmpty() && !(free.size() == 1 && tryPlaceOnPrePulledNode(free.getFirst(), need))) {
                 spread(free, need, (_, _) -> {});
             }
@@ -166,9 +166,9 @@ public final class Scheduler {
     }
 
     /// A task whose node is decided, as in a global service, only waits for room there.
-    private void assignToFixedNode(Task task, Optional<Id<Node>> place, PlacementRequirements need) {
+    private void assignToFixedNode(Task task, Optional<Id<Node>> nodeId, PlacementRequirements need) {
         Optional<Candidate> assigned =
-                place.flatMap(at -> turn.view().nodes().find(at)).map(node -> Candidate.of(node, need, turn.view()));
+                nodeId.flatMap(at -> turn.view().nodes().find(at)).map(node -> Candidate.of(node, need, turn.view()));
         if (assigned.isEmpty() || !turn.hasRoomFor(task)) {
             return;
         }
@@ -205,7 +205,7 @@ public final class Scheduler {
         return others;
     }
 
-    private void spread(List<Task> tasks, PlacementRequirements need, BiConsumer<Task, Id<Node>> placed) {
+    private void spread(List<Task> tasks, PlacementRequirements need, BiConsumer<Task, Id<Node>> onPlaced) {
         Spread spread = new Spread(need, turn.view(), recentFailuresByNode(need.revision().id()));
         Optional<String> reason = Optional.empty();
         for (Task task : tasks) {
@@ -215,7 +215,7 @@ public final class Scheduler {
             Optional<Candidate> taken = reason.isEmpty() ? spread.placeTask() : Optional.empty();
             if (taken.isPresent()) {
                 turn.put(task.assignedTo(taken.get().id(), turn.now()));
-                placed.accept(task, taken.get().id());
+                onPlaced.accept(task, taken.get().id());
             } else {
                 reason = reason.or(() -> Optional.of(
                         NodeRejection.summarize(countRejections(need, turn.view().nodes().all(), turn.view()))));

@@ -20,11 +20,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Chooses nodes for the tasks of a revision: spreads the tasks evenly over the values of the preferred labels,
-/// then uses the order of [Candidate#BEST].
+/// then uses the order of [Candidate#BEST_FIRST].
 final class Spread {
     /// All nodes with the same value of a label, or the nodes themselves below the last preference.
     private static final class Branch {
-        private final NavigableMap<String, Branch> parts = new TreeMap<>();
+        private final NavigableMap<String, Branch> children = new TreeMap<>();
         private final CandidateQueue nodes;
         private int replicas;
 
@@ -41,7 +41,7 @@ final class Spread {
     /// The last resort, so that a condition of all nodes stops no service.
     private final CandidateQueue impaired;
     /// The nodes that will probably reject the task. They come after all others.
-    private Optional<CandidateQueue> lacking = Optional.empty();
+    private Optional<CandidateQueue> withUnmetRequirements = Optional.empty();
     private final NodeSuitability suitability;
 
     /// @param failures the failures of the revision by node, where there are enough to count
@@ -84,9 +84,9 @@ final class Spread {
     }
 
     /// The suitable nodes with so many tasks of the service, best first.
-    private Stream<Candidate> candidatesWithReplicaCount(int replicas, Map<Id<Node>, Integer> shares, Set<Id<Node>> apart) {
+    private Stream<Candidate> candidatesWithReplicaCount(int replicas, Map<Id<Node>, Integer> shares, Set<Id<Node>> excluded) {
         return view.loads().ranking().stream()
-                .filter(load -> shares.getOrDefault(load.node(), 0) == replicas && !apart.contains(load.node()))
+                .filter(load -> shares.getOrDefault(load.node(), 0) == replicas && !excluded.contains(load.node()))
                 .flatMap(load -> view.nodes().find(load.node()).stream()
                         .filter(this::suits)
                         .map(node -> candidate(node, load, replicas)));
@@ -104,7 +104,7 @@ final class Spread {
         Branch branch = root;
         branch.replicas += replicas;
         for (String label : labels) {
-            branch = branch.parts.computeIfAbsent(
+            branch = branch.children.computeIfAbsent(
                     labelValue(node, label), _ -> new Branch(new CandidateQueue(need, Collections.emptyIterator())));
             branch.replicas += replicas;
         }
@@ -118,7 +118,7 @@ final class Spread {
         String lower = label.toLowerCase(Locale.ROOT);
         Map<String, String> nodeLabels = node.spec().labels();
         Map<String, String> engineLabels =
-                node.description().map(said -> said.engine().labels()).orElse(Map.of());
+                node.description().map(description -> description.engine().labels()).orElse(Map.of());
         if (lower.startsWith("node.labels.")) {
             return nodeLabels.getOrDefault(label.substring("node.labels.".length()), "");
         }
@@ -137,8 +137,8 @@ final class Spread {
     }
 
     private Optional<Candidate> placeDespiteUnmetRequirements() {
-        if (lacking.isEmpty()) {
-            lacking = Optional.of(new CandidateQueue(
+        if (withUnmetRequirements.isEmpty()) {
+            withUnmetRequirements = Optional.of(new CandidateQueue(
                     need,
                     view.nodes().all().stream()
                             .filter(node -> suitability.hostObstacle(node).isPresent())
@@ -146,20 +146,20 @@ final class Spread {
                                     node,
                                     view.loads().of(node.id()),
                                     view.loads().taskCount(need.service(), node.id())))
-                            .sorted(Candidate.BEST)
+                            .sorted(Candidate.BEST_FIRST)
                             .iterator()));
         }
-        return lacking.get().placeTask();
+        return withUnmetRequirements.get().placeTask();
     }
 
     private Optional<Candidate> placeInBranch(Branch branch) {
-        Optional<Candidate> taken = branch.parts.isEmpty() ? branch.nodes.placeTask() : placeInEmptiestChild(branch);
+        Optional<Candidate> taken = branch.children.isEmpty() ? branch.nodes.placeTask() : placeInEmptiestChild(branch);
         taken.ifPresent(_ -> branch.replicas++);
         return taken;
     }
 
     private Optional<Candidate> placeInEmptiestChild(Branch branch) {
-        List<Branch> byNeed = new ArrayList<>(branch.parts.values());
+        List<Branch> byNeed = new ArrayList<>(branch.children.values());
         byNeed.sort(Comparator.comparingInt(part -> part.replicas));
         for (Branch part : byNeed) {
             Optional<Candidate> taken = placeInBranch(part);

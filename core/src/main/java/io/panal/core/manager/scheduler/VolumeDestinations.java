@@ -21,9 +21,9 @@ public final class VolumeDestinations {
 
     /// Why the group's services cannot run on a node; empty if they can.
     public static Optional<String> validateTarget(VolumeClaims.Group group, Node node, View view) {
-        String cure =
+        String remedy =
                 Filters.acceptsTasks(node) ? ": choose another node, or change the service" : ": choose another node";
-        return obstacle(group, node, view).map(reason -> reason + cure);
+        return obstacle(group, node, view).map(reason -> reason + remedy);
     }
 
     /// The same without advice.

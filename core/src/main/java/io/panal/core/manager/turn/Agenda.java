@@ -48,10 +48,10 @@ public final class Agenda {
         }
     }
 
-    private final NavigableSet<Id<Service>> awake = new TreeSet<>();
-    private final NavigableMap<Id<Service>, Scope> looks = new TreeMap<>();
+    private final NavigableSet<Id<Service>> dueServices = new TreeSet<>();
+    private final NavigableMap<Id<Service>, Scope> scopes = new TreeMap<>();
     private final NavigableSet<Alarm> alarms = new TreeSet<>();
-    private final TreeMap<Id<Service>, Instant> times = new TreeMap<>();
+    private final TreeMap<Id<Service>, Instant> alarmTimes = new TreeMap<>();
 
     private final DeferredWork<Id<Service>> examinations = new DeferredWork<>();
     private final DeferredWork<Id<Service>> placements = new DeferredWork<>();
@@ -74,57 +74,57 @@ public final class Agenda {
     /// Examines the whole service in this turn.
     public void wake(Id<Service> service) {
         markDirty(service);
-        awake.add(service);
+        dueServices.add(service);
     }
 
     /// Examines a task's slot in this turn.
     public void wake(Task task) {
         markDirty(task);
-        awake.add(task.serviceId());
+        dueServices.add(task.serviceId());
     }
 
     /// Examines in this turn what a global service has, or should have, on a node.
     public void wake(Id<Service> service, Id<Node> node) {
         scopeOf(service).nodes().add(node);
-        awake.add(service);
+        dueServices.add(service);
     }
 
     /// Includes the whole service when it is examined the next time.
     public void markDirty(Id<Service> service) {
-        looks.put(service, new Scope(service, true));
+        scopes.put(service, new Scope(service, true));
     }
 
     /// Includes a task's slot when its service is examined the next time.
     public void markDirty(Task task) {
-        Scope look = scopeOf(task.serviceId());
-        if (!look.whole()) {
-            look.add(task);
+        Scope scope = scopeOf(task.serviceId());
+        if (!scope.whole()) {
+            scope.add(task);
         }
     }
 
     /// Includes these slots when their service is examined the next time.
-    public void markDirty(Scope more) {
-        if (more.whole()) {
-            markDirty(more.service());
+    public void markDirty(Scope scope) {
+        if (scope.whole()) {
+            markDirty(scope.service());
         }
-        scopeOf(more.service()).slots().addAll(more.slots());
-        scopeOf(more.service()).nodes().addAll(more.nodes());
+        scopeOf(scope.service()).slots().addAll(scope.slots());
+        scopeOf(scope.service()).nodes().addAll(scope.nodes());
     }
 
     private Scope scopeOf(Id<Service> service) {
-        return looks.computeIfAbsent(service, id -> new Scope(id, false));
+        return scopes.computeIfAbsent(service, id -> new Scope(id, false));
     }
 
     /// Examines a service at a certain time. Of several times, the earliest counts.
     public void recheckAt(Id<Service> service, Instant at) {
-        Instant known = times.get(service);
-        if (known != null && !known.isAfter(at)) {
+        Instant scheduled = alarmTimes.get(service);
+        if (scheduled != null && !scheduled.isAfter(at)) {
             return;
         }
-        if (known != null) {
-            alarms.remove(new Alarm(known, service));
+        if (scheduled != null) {
+            alarms.remove(new Alarm(scheduled, service));
         }
-        times.put(service, at);
+        alarmTimes.put(service, at);
         alarms.add(new Alarm(at, service));
     }
 
@@ -132,22 +132,22 @@ public final class Agenda {
     public void advanceTo(Instant now) {
         while (!alarms.isEmpty() && !alarms.first().at().isAfter(now)) {
             Alarm due = alarms.removeFirst();
-            times.remove(due.service());
-            awake.add(due.service());
+            alarmTimes.remove(due.service());
+            dueServices.add(due.service());
         }
     }
 
     public boolean isIdle() {
-        return awake.isEmpty();
+        return dueServices.isEmpty();
     }
 
     public Optional<Scope> next() {
-        return Optional.ofNullable(awake.pollFirst()).map(this::take);
+        return Optional.ofNullable(dueServices.pollFirst()).map(this::take);
     }
 
     /// Removes and returns what was noted for a service's next examination.
     public Scope take(Id<Service> service) {
-        return Optional.ofNullable(looks.remove(service)).orElseGet(() -> new Scope(service, false));
+        return Optional.ofNullable(scopes.remove(service)).orElseGet(() -> new Scope(service, false));
     }
 
     public Optional<Instant> wakeAt() {

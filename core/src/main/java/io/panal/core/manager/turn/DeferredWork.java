@@ -21,46 +21,46 @@ import java.util.function.Consumer;
 /// @param <T> names a piece of work, such as a service to examine
 public final class DeferredWork<T> {
     /// Over time, a stack gets one part in so many of the leader's time for this step.
-    private static final int PARTS_OF_STACK = 40;
+    private static final int STACK_CPU_SHARE_DIVISOR = 40;
     /// A stack that has been idle starts with the credit of this period.
     private static final Duration BURST = Duration.ofSeconds(8);
 
     private static final Duration DELAY_MAX = Duration.ofSeconds(2);
 
     private final Map<String, LinkedHashSet<T>> byStack = new LinkedHashMap<>();
-    private final Map<T, String> stacks = new LinkedHashMap<>();
+    private final Map<T, String> stackByItem = new LinkedHashMap<>();
     /// The time from which each stack has credit again.
-    private final Map<String, Instant> paidAt = new LinkedHashMap<>();
+    private final Map<String, Instant> creditAt = new LinkedHashMap<>();
 
     private final SlicePacer pacer = new SlicePacer();
 
     /// Adds a piece of work, unless it is waiting already.
-    public void add(String stack, T piece) {
-        if (stacks.putIfAbsent(piece, stack) == null) {
-            byStack.computeIfAbsent(stack, _ -> new LinkedHashSet<>()).add(piece);
+    public void add(String stack, T item) {
+        if (stackByItem.putIfAbsent(item, stack) == null) {
+            byStack.computeIfAbsent(stack, _ -> new LinkedHashSet<>()).add(item);
         }
     }
 
     /// Removes a piece that the caller does at once, and returns whether it was waiting.
-    public boolean remove(T piece) {
-        String stack = stacks.remove(piece);
+    public boolean remove(T item) {
+        String stack = stackByItem.remove(item);
         if (stack == null) {
             return false;
         }
-        Set<T> pieces = Objects.requireNonNull(byStack.get(stack));
-        pieces.remove(piece);
-        if (pieces.isEmpty()) {
+        Set<T> items = Objects.requireNonNull(byStack.get(stack));
+        items.remove(item);
+        if (items.isEmpty()) {
             byStack.remove(stack);
         }
         return true;
     }
 
-    public boolean contains(T piece) {
-        return stacks.containsKey(piece);
+    public boolean contains(T item) {
+        return stackByItem.containsKey(item);
     }
 
     public boolean isEmpty() {
-        return stacks.isEmpty();
+        return stackByItem.isEmpty();
     }
 
     /// Returns when the next piece is due; [Instant#MAX] if none waits.
@@ -79,21 +79,21 @@ public final class DeferredWork<T> {
         if (wakeAt().isAfter(now) || pacer.yieldsTo(turn)) {
             return;
         }
-        paidAt.values().removeIf(time -> time.plus(BURST).isBefore(now));
+        creditAt.values().removeIf(time -> time.plus(BURST).isBefore(now));
         TimeSlice slice = turn.newSlice();
         for (var stack = findNextStack(now);
                 stack.isPresent() && !slice.isOver() && !turn.isFull();
                 stack = findNextStack(now)) {
-            T piece = takeFirst(stack.get());
-            Duration price = slice.run(() -> work.accept(piece)).multipliedBy(PARTS_OF_STACK);
+            T item = takeFirst(stack.get());
+            Duration price = slice.run(() -> work.accept(item)).multipliedBy(STACK_CPU_SHARE_DIVISOR);
             Instant next = later(creditAt(stack.get()), now.minus(BURST)).plus(price);
-            paidAt.put(stack.get(), Collections.min(List.of(next, now.plus(DELAY_MAX))));
+            creditAt.put(stack.get(), Collections.min(List.of(next, now.plus(DELAY_MAX))));
         }
         pacer.pauseAfter(slice, now);
     }
 
     private Instant creditAt(String stack) {
-        return paidAt.getOrDefault(stack, Instant.EPOCH);
+        return creditAt.getOrDefault(stack, Instant.EPOCH);
     }
 
     /// Returns the stack with the most credit, if any has some.
@@ -104,9 +104,9 @@ public final class DeferredWork<T> {
     }
 
     private T takeFirst(String stack) {
-        T piece = Objects.requireNonNull(byStack.get(stack)).getFirst();
-        boolean _ = remove(piece);
-        return piece;
+        T item = Objects.requireNonNull(byStack.get(stack)).getFirst();
+        boolean _ = remove(item);
+        return item;
     }
 
     private static Instant later(Instant one, Instant other) {

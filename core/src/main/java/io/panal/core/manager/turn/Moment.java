@@ -24,10 +24,10 @@ public record Moment(Instant now, ClockJumps jumps, Duration ahead) {
         return now.minus(ahead);
     }
 
-    /// The earliest time at which the clock may show `shown`. It may be slightly too early, because this time runs
-    /// an eighth slower while it is ahead.
-    Instant wakeTimeFor(Instant shown) {
-        Duration left = Duration.between(wallTime(), shown);
+    /// The earliest time at which the clock may show `wallTime`. It may be slightly too early, because this time
+    /// runs an eighth slower while it is ahead.
+    Instant wakeTimeFor(Instant wallTime) {
+        Duration left = Duration.between(wallTime(), wallTime);
         return now.plus(ahead.isZero() ? left : left.minus(left.dividedBy(8)));
     }
 }

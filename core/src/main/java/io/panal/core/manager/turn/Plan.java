@@ -23,20 +23,20 @@ public record Plan(List<Change> changes, Optional<Instant> askAgain) {
     ///
     /// If the turn has no room for more changes, the step must stop, and continues in the next turn.
     public static final class Builder {
-        private final int room;
+        private final int changesMax;
         private final Instant now;
         private final List<Change> changes = new ArrayList<>();
         private Optional<Instant> askAgain = Optional.empty();
-        private int asked;
+        private int recheckCount;
 
-        Builder(int room, Instant now) {
-            this.room = room;
+        Builder(int changesMax, Instant now) {
+            this.changesMax = changesMax;
             this.now = now;
         }
 
         /// Whether the turn has room for more changes. If not, the step runs again in the next turn.
         public boolean hasRoom() {
-            if (changes.size() >= room) {
+            if (changes.size() >= changesMax) {
                 recheckAt(now);
                 return false;
             }
@@ -53,7 +53,7 @@ public record Plan(List<Change> changes, Optional<Instant> askAgain) {
 
         /// Of several times, the earliest counts.
         public void recheckAt(Instant when) {
-            asked++;
+            recheckCount++;
             if (askAgain.filter(known -> !known.isAfter(when)).isEmpty()) {
                 askAgain = Optional.of(when);
             }
@@ -61,7 +61,7 @@ public record Plan(List<Change> changes, Optional<Instant> askAgain) {
 
         /// How often [#recheckAt] was called.
         public int recheckCount() {
-            return asked;
+            return recheckCount;
         }
 
         public Plan build() {

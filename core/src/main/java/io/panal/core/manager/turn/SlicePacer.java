@@ -10,7 +10,7 @@ import java.util.Optional;
 /// of its time.
 public final class SlicePacer {
     /// The step's slices get one part in so many of the leader's time.
-    private static final int TIME_PARTS = 6;
+    private static final int CPU_SHARE_DIVISOR = 6;
 
     private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
     /// The step gives way to other work for at most so long.
@@ -36,7 +36,7 @@ public final class SlicePacer {
     /// Starts a pause if the slice was used up.
     public void pauseAfter(TimeSlice slice, Instant now) {
         if (slice.isOver()) {
-            pausedUntil = now.plus(Collections.min(List.of(slice.spent().multipliedBy(TIME_PARTS), PAUSE_MAX)));
+            pausedUntil = now.plus(Collections.min(List.of(slice.spent().multipliedBy(CPU_SHARE_DIVISOR), PAUSE_MAX)));
         }
     }
 }

@@ -28,24 +28,24 @@ import java.util.function.Predicate;
 public final class Turn {
     private final Draft draft;
     private final Moment moment;
-    private final IdGenerator names;
+    private final IdGenerator ids;
     private final Limits limits;
     private final TurnDecisions decisions = new TurnDecisions();
     private final List<TimeSlice> slices = new ArrayList<>();
     private boolean isAwaited;
-    private int weight;
+    private int extraWeight;
     private CpuClock cpuClock = CpuClock.STOPPED;
     private Optional<Id<Service>> waitingService = Optional.empty();
     private Set<Id<Service>> deferredServices = Set.of();
     private boolean postponed;
-    private Collection<Id<Revision>> retried = List.of();
+    private Collection<Id<Revision>> retriedRevisions = List.of();
 
     private final Quarantine quarantine;
     private final ErrorGate errorGate;
     private Optional<Suspect> suspect = Optional.empty();
-    private Predicate<Id<Node>> isHeard = _ -> true;
+    private Predicate<Id<Node>> reachableNodes = _ -> true;
     private Instant stallEndedAt = Instant.EPOCH;
-    private Predicate<Id<Service>> isConcerned = _ -> true;
+    private Predicate<Id<Service>> serviceFilter = _ -> true;
     private UnclaimedVolumes unclaimed = new UnclaimedVolumes();
 
     /// Whose input the turn works on, and who is therefore blamed if it fails.
@@ -57,29 +57,29 @@ public final class Turn {
         record OfRequest(long number) implements Suspect {}
     }
 
-    public Turn(View base, Moment moment, IdGenerator names, Limits limits) {
-        this(base, moment, names, limits, new Quarantine(), new ErrorGate());
+    public Turn(View base, Moment moment, IdGenerator ids, Limits limits) {
+        this(base, moment, ids, limits, new Quarantine(), new ErrorGate());
     }
 
-    public Turn(View base, Moment moment, IdGenerator names, Limits limits, Quarantine quarantine, ErrorGate errorGate) {
+    public Turn(View base, Moment moment, IdGenerator ids, Limits limits, Quarantine quarantine, ErrorGate errorGate) {
         this.errorGate = errorGate;
         this.quarantine = quarantine;
         this.draft = new Draft(base, moment.now());
         this.moment = moment;
-        this.names = names;
+        this.ids = ids;
         this.limits = limits;
     }
 
     /// A turn that begins with this one's state, and whose changes can be thrown away.
     public Turn trial() {
-        return new Turn(view(), moment, names, limits, quarantine, errorGate);
+        return new Turn(view(), moment, ids, limits, quarantine, errorGate);
     }
 
     /// Takes over all that a [#trial] has done. This turn must not have changed since the trial began.
     public void adopt(Turn trial) {
         draft.adopt(trial.draft);
         trial.decisions().forEach(decisions::add);
-        weight += trial.weight;
+        extraWeight += trial.extraWeight;
         postponed |= trial.postponed;
     }
 
@@ -90,7 +90,7 @@ public final class Turn {
 
     /// Includes these revisions' tasks in [#pendingTasks] even if they have found no address or no node before.
     public void retry(Collection<Id<Revision>> revisions) {
-        retried = revisions;
+        retriedRevisions = revisions;
     }
 
     /// The tasks for which this turn seeks addresses and nodes, in the order of their ids.
@@ -101,7 +101,7 @@ public final class Turn {
                     .sorted(Comparator.comparing(Task::id))
                     .toList();
         }
-        Collection<Task> all = view().tasksWaiting(retried);
+        Collection<Task> all = view().tasksWaiting(retriedRevisions);
         return deferredServices.isEmpty()
                 ? all
                 : all.stream()
@@ -156,13 +156,13 @@ public final class Turn {
 
     /// Each step asks this before it works for a service, and passes over one that is set aside.
     public boolean tryWorkOn(Id<Service> service) {
-        boolean isAttended = !quarantine.contains(service) && isConcerned.test(service);
+        boolean isAttended = !quarantine.contains(service) && serviceFilter.test(service);
         suspect = isAttended ? Optional.of(new Suspect.OfService(service)) : Optional.empty();
         return isAttended;
     }
 
     public void restrictToServices(Predicate<Id<Service>> services) {
-        isConcerned = services;
+        serviceFilter = services;
     }
 
     public void setSuspect(Suspect next) {
@@ -187,12 +187,12 @@ public final class Turn {
     }
 
     public void setReachableNodes(Predicate<Id<Node>> nodes) {
-        isHeard = nodes;
+        reachableNodes = nodes;
     }
 
     /// Whether the leader is in touch with a node. The state calls a dead node ready for some more seconds.
     public boolean isReachable(Id<Node> node) {
-        return isHeard.test(node);
+        return reachableNodes.test(node);
     }
 
     public void useUnclaimed(UnclaimedVolumes reported) {
@@ -227,9 +227,9 @@ public final class Turn {
         return moment.wallTime();
     }
 
-    /// When to run again for an event at the clock's time `shown`. The result may be slightly too early.
-    public Instant wakeTimeFor(Instant shown) {
-        return moment.wakeTimeFor(shown);
+    /// When to run again for an event at the clock's time `wallTime`. The result may be slightly too early.
+    public Instant wakeTimeFor(Instant wallTime) {
+        return moment.wakeTimeFor(wallTime);
     }
 
     public Limits limits() {
@@ -237,7 +237,7 @@ public final class Turn {
     }
 
     public <T> Id<T> newId() {
-        return names.next();
+        return ids.next();
     }
 
     public void put(Stored<?> object) {
@@ -265,19 +265,19 @@ public final class Turn {
     }
 
     public Plan.Builder newPlan() {
-        return new Plan.Builder(Math.max(0, limits.batchChanges() - draft.size() - weight), now());
+        return new Plan.Builder(Math.max(0, limits.batchChanges() - draft.size() - extraWeight), now());
     }
 
     /// Counts a large object like several changes.
     ///
     /// @param bytes the size of its data; each whole KiB counts as one change
     public void countPayload(long bytes) {
-        weight += (int) Math.min(limits.batchChanges(), bytes >> 10);
+        extraWeight += (int) Math.min(limits.batchChanges(), bytes >> 10);
     }
 
     /// Whether to leave the rest to the next turn.
     public boolean isFull() {
-        return draft.size() + weight >= limits.batchChanges();
+        return draft.size() + extraWeight >= limits.batchChanges();
     }
 
     /// Whether the turn may still change an object. If not, the next turn follows immediately.

@@ -29,8 +29,8 @@ public final class BackupRuns {
     /// As for jobs: if the clock is set back by more than this, it was wrong, and the new time counts.
     private static final Duration CLOCK_CORRECTION = Duration.ofHours(3);
 
-    private static final Duration FIRST_RETRY = Duration.ofSeconds(20);
-    private static final Duration LONGEST_RETRY = Duration.ofHours(1);
+    private static final Duration RETRY_DELAY_MIN = Duration.ofSeconds(20);
+    private static final Duration RETRY_DELAY_MAX = Duration.ofHours(1);
 
     private BackupRuns() {}
 
@@ -38,14 +38,14 @@ public final class BackupRuns {
     /// @param check empty for a backup; else its command, or an empty text for that in the labels
     public record RunRequest(String id, String repository, Optional<String> check, boolean acceptsSize) {}
 
-    /// @param asked the secret's name; if empty, that in the volume's labels
-    public static Optional<Secret> findRepository(String asked, Volume volume, View view) {
-        return view.repositoryNamed(asked.isEmpty() ? VolumeSettings.of(volume).repository() : asked, volume.labels());
+    /// @param secretName the secret's name; if empty, that in the volume's labels
+    public static Optional<Secret> findRepository(String secretName, Volume volume, View view) {
+        return view.repositoryNamed(secretName.isEmpty() ? VolumeSettings.of(volume).repository() : secretName, volume.labels());
     }
 
     /// Why [#findRepository] has found none.
-    public static String missingRepositoryMessage(String asked, Volume volume, String option) {
-        String name = asked.isEmpty() ? VolumeSettings.of(volume).repository() : asked;
+    public static String missingRepositoryMessage(String secretName, Volume volume, String option) {
+        String name = secretName.isEmpty() ? VolumeSettings.of(volume).repository() : secretName;
         return name.isEmpty()
                 ? "volume %s names no repository: give its secret with %s, or in the label %s"
                         .formatted(volume.name(), option, Label.BACKUP_TO)
@@ -60,39 +60,39 @@ public final class BackupRuns {
     /// Begins one run for a volume and for those that are saved together with it.
     ///
     /// @return why nothing has begun
-    public static Optional<String> begin(Volume volume, RunRequest asked, Turn turn) {
-        return begin(volume, volumesInRun(volume, asked, turn.view()), asked, turn);
+    public static Optional<String> begin(Volume volume, RunRequest request, Turn turn) {
+        return begin(volume, volumesInRun(volume, request, turn.view()), request, turn);
     }
 
-    private static Optional<String> begin(Volume volume, List<Volume> all, RunRequest asked, Turn turn) {
+    private static Optional<String> begin(Volume volume, List<Volume> volumes, RunRequest request, Turn turn) {
         View view = turn.view();
-        Optional<Secret> secret = findRepository(asked.repository(), volume, view);
+        Optional<Secret> secret = findRepository(request.repository(), volume, view);
         Optional<String> reason = secret.isEmpty()
-                ? Optional.of(missingRepositoryMessage(asked.repository(), volume, "--to"))
-                : all.stream()
-                        .flatMap(each -> obstacle(each, view).stream())
+                ? Optional.of(missingRepositoryMessage(request.repository(), volume, "--to"))
+                : volumes.stream()
+                        .flatMap(member -> obstacle(member, view).stream())
                         .findFirst()
-                        .or(() -> asked.check().flatMap(_ -> validateCheck(volume, view)));
+                        .or(() -> request.check().flatMap(_ -> validateCheck(volume, view)));
         if (reason.isPresent()) {
             return reason;
         }
-        Optional<TrialServices> trial = asked.check().map(command -> TrialServices.choose(volume, command, view));
-        for (Volume each : all) {
-            Optional<Volume.Check> check = trial.map(services -> services.toCheck(each));
-            Id<Secret> repositoryId = findRepository(asked.repository(), each, view)
+        Optional<TrialServices> trial = request.check().map(command -> TrialServices.choose(volume, command, view));
+        for (Volume member : volumes) {
+            Optional<Volume.Check> check = trial.map(services -> services.toCheck(member));
+            Id<Secret> repositoryId = findRepository(request.repository(), member, view)
                     .or(() -> secret)
                     .orElseThrow()
                     .id();
             var run = new Volume.Run(
-                    asked.id(),
+                    request.id(),
                     repositoryId,
                     turn.now(),
                     volume.name(),
                     check,
-                    asked.acceptsSize(),
-                    check.isEmpty() && VolumeDisruptions.hasBudget(each, view));
-            turn.put(each.withBackups(
-                    (asked.repository().isEmpty() ? markScheduleHandled(each, asked, turn) : each.backups()).withRun(run)));
+                    request.acceptsSize(),
+                    check.isEmpty() && VolumeDisruptions.hasBudget(member, view));
+            turn.put(member.withBackups(
+                    (request.repository().isEmpty() ? markScheduleHandled(member, request, turn) : member.backups()).withRun(run)));
         }
         return Optional.empty();
     }
@@ -108,25 +108,25 @@ public final class BackupRuns {
                         .isPresent();
     }
 
-    private static List<Volume> volumesInRun(Volume volume, RunRequest asked, View view) {
-        return (asked.check().isEmpty() ? AffectedVolumes.ofBackup(volume, view) : AffectedVolumes.ofCheck(volume, view))
+    private static List<Volume> volumesInRun(Volume volume, RunRequest request, View view) {
+        return (request.check().isEmpty() ? AffectedVolumes.ofBackup(volume, view) : AffectedVolumes.ofCheck(volume, view))
                 .volumes(view);
     }
 
     /// Returns the volumes of a scheduled run. A deployer's schedule does not reach those of other stacks.
-    private static List<Volume> volumesInScheduledRun(Volume volume, RunRequest asked, View view) {
+    private static List<Volume> volumesInScheduledRun(Volume volume, RunRequest request, View view) {
         boolean isOfDeployer = view.servicesMounting(volume.name()).stream().anyMatch(Service::isConfined);
         List<String> stacks = List.of("", Stacks.of(volume, view));
-        return volumesInRun(volume, asked, view).stream()
+        return volumesInRun(volume, request, view).stream()
                 .filter(other -> !isOfDeployer || stacks.contains(Stacks.of(other, view)))
                 .toList();
     }
 
     /// The run also stands for one that is due for this volume.
-    private static Volume.Backups markScheduleHandled(Volume volume, RunRequest asked, Turn turn) {
+    private static Volume.Backups markScheduleHandled(Volume volume, RunRequest request, Turn turn) {
         Volume.Backups backups = volume.backups();
         VolumeSettings settings = VolumeSettings.of(volume);
-        if (asked.check().isPresent()) {
+        if (request.check().isPresent()) {
             return isDue(settings.verification(), backups.checks().flatMap(Volume.Checks::settledUntil), turn)
                     ? backups.withChecksSettledUntil(Optional.of(turn.wallTime()))
                     : backups;
@@ -161,8 +161,8 @@ public final class BackupRuns {
 
     /// Ends the current run of a volume and of its companions.
     public static void abort(Volume volume, Volume.Outcome outcome, Turn turn) {
-        for (Volume each : AffectedVolumes.ofRun(volume, outcome.id(), turn.view()).volumes(turn.view())) {
-            turn.put(each.withBackups(each.backups().withRunEnded(outcome)));
+        for (Volume member : AffectedVolumes.ofRun(volume, outcome.id(), turn.view()).volumes(turn.view())) {
+            turn.put(member.withBackups(member.backups().withRunEnded(outcome)));
         }
     }
 
@@ -176,14 +176,14 @@ public final class BackupRuns {
         }
         VolumeSettings settings = VolumeSettings.of(volume);
         boolean isUsed = !turn.view().mounts().usersOf(volume.name()).isEmpty();
-        Volume.Backups known = volume.backups();
-        Volume.Backups next = known.withSettledUntil(
-                        normalizeHandledUntil(isUsed ? settings.schedule() : Optional.empty(), known.settledUntil(), turn))
+        Volume.Backups current = volume.backups();
+        Volume.Backups next = current.withSettledUntil(
+                        normalizeHandledUntil(isUsed ? settings.schedule() : Optional.empty(), current.settledUntil(), turn))
                 .withChecksSettledUntil(normalizeHandledUntil(
                         isUsed ? settings.verification() : Optional.empty(),
-                        known.checks().flatMap(Volume.Checks::settledUntil),
+                        current.checks().flatMap(Volume.Checks::settledUntil),
                         turn));
-        if (!next.equals(known)) {
+        if (!next.equals(current)) {
             turn.put(volume.withBackups(next));
         }
         if (isDue(settings.schedule(), next.settledUntil(), turn) || isRetryDue(next, turn)) {
@@ -203,24 +203,24 @@ public final class BackupRuns {
     }
 
     private static void startScheduledRun(Volume volume, Optional<String> check, Turn turn) {
-        var asked = new RunRequest(turn.newId().value(), "", check, false);
+        var request = new RunRequest(turn.newId().value(), "", check, false);
         if (findRepository("", volume, turn.view()).isPresent()) {
-            Optional<String> _ = begin(volume, volumesInScheduledRun(volume, asked, turn.view()), asked, turn);
+            Optional<String> _ = begin(volume, volumesInScheduledRun(volume, request, turn.view()), request, turn);
         } else {
-            var failure = new Volume.Outcome(asked.id(), turn.now(), missingRepositoryMessage("", volume, "--to"), "");
-            Volume.Backups settled = markScheduleHandled(volume, asked, turn);
+            var failure = new Volume.Outcome(request.id(), turn.now(), missingRepositoryMessage("", volume, "--to"), "");
+            Volume.Backups settled = markScheduleHandled(volume, request, turn);
             turn.put(volume.withBackups(check.isEmpty() ? settled.withRunEnded(failure) : settled.withCheckEnded(failure)));
         }
     }
 
-    private static Optional<Instant> normalizeHandledUntil(Optional<Cron> schedule, Optional<Instant> settled, Turn turn) {
+    private static Optional<Instant> normalizeHandledUntil(Optional<Cron> schedule, Optional<Instant> handledUntil, Turn turn) {
         return schedule.map(
-                _ -> settled.filter(until -> !until.isAfter(turn.wallTime().plus(CLOCK_CORRECTION)))
+                _ -> handledUntil.filter(until -> !until.isAfter(turn.wallTime().plus(CLOCK_CORRECTION)))
                         .orElse(turn.wallTime()));
     }
 
-    private static boolean isDue(Optional<Cron> schedule, Optional<Instant> settled, Turn turn) {
-        return schedule.flatMap(cron -> settled.flatMap(cron::next))
+    private static boolean isDue(Optional<Cron> schedule, Optional<Instant> handledUntil, Turn turn) {
+        return schedule.flatMap(cron -> handledUntil.flatMap(cron::next))
                 .filter(time -> !time.isAfter(turn.wallTime()))
                 .isPresent();
     }
@@ -235,6 +235,6 @@ public final class BackupRuns {
         long tried = Duration.between(backups.settledUntil().get(), turn.wallTime())
                 .minus(age)
                 .toSeconds();
-        return age.toSeconds() >= Math.clamp(tried, FIRST_RETRY.toSeconds(), LONGEST_RETRY.toSeconds());
+        return age.toSeconds() >= Math.clamp(tried, RETRY_DELAY_MIN.toSeconds(), RETRY_DELAY_MAX.toSeconds());
     }
 }

@@ -82,19 +82,19 @@ final class Failbacks {
     /// Uses the previous owner as the standby of a new owner that was lost before it had one.
     private static void failOverAgain(StandbyGroup group, Volume.Transfer transfer, Turn turn) {
         View view = turn.view();
-        Optional<Standby.Failover> takeover = group.origin().standbys().takeover();
+        Optional<Standby.Failover> failover = group.origin().standbys().takeover();
         boolean graceIsOver = view.nodes().find(group.owner()).stream()
                 .allMatch(owner -> !owner.isInPlannedStop()
                         && !turn.adjustForClockJumps(owner.meta().updatedAt())
                                 .plus(Fences.LEASE)
                                 .isAfter(turn.now()));
-        if (takeover.isEmpty()
+        if (failover.isEmpty()
                 || !graceIsOver
                 || !group.isAutomatic()
                 || group.copy().isPresent()) {
             return;
         }
-        Duration loss = group.lossSince(takeover.get().at(), turn.now());
+        Duration loss = group.lossSince(failover.get().at(), turn.now());
         if (group.writers(view).isEmpty()
                 && Failovers.isNeededByTask(group, view)
                 && loss.compareTo(group.acceptedLoss()) <= 0) {

@@ -63,7 +63,7 @@ public final class Failovers {
 
     public static Optional<String> obstacleToAuto(StandbyGroup group, View view, Instant now) {
         if (!group.isAutomatic()) {
-            return Optional.of("it lacks the label %s=auto".formatted(Label.VOLUME_TAKEOVER));
+            return Optional.of("it lacks the label %s=auto".formatted(Label.VOLUME_FAILOVER));
         }
         return obstacle(group, view)
                 .or(() -> findUnfencedWriter(group, view))
@@ -101,7 +101,7 @@ public final class Failovers {
         return Optional.of("it lacks %s, and %s allows %s"
                 .formatted(
                         Standby.describeLoss(loss),
-                        Label.VOLUME_TAKEOVER_LOSS,
+                        Label.VOLUME_FAILOVER_LOSS,
                         Durations.format(group.acceptedLoss().toNanos())));
     }
 
@@ -254,7 +254,7 @@ public final class Failovers {
                             .formatted(name, volume.home().hostname()));
         }
         return group.get().volumes().stream()
-                .filter(each -> each.transfer().isPresent())
+                .filter(member -> member.transfer().isPresent())
                 .findFirst()
                 .flatMap(busy -> Transfers.obstacle(busy, view))
                 .or(() -> obstacle(group.get(), view)
@@ -266,22 +266,22 @@ public final class Failovers {
 
     /// Fails over for a user. From a disk that takes no writes, it first tries to read the last ones.
     ///
-    /// @param request the id of the user's request
-    public static void startManualFailover(StandbyGroup group, String request, Turn turn) {
+    /// @param requestId the id of the user's request
+    public static void startManualFailover(StandbyGroup group, String requestId, Turn turn) {
         View view = turn.view();
         boolean mayBeReadable = group.volumes().stream()
                 .anyMatch(volume -> VolumeWaits.findDiskFault(volume, view).isPresent());
         if (mayBeReadable && canHandOver(group, view)) {
-            Handovers.begin(group, request, Handover.Cause.USER, turn);
+            Handovers.begin(group, requestId, Handover.Cause.USER, turn);
         } else {
-            commit(group, request, group.loss(turn.now()), turn);
+            commit(group, requestId, group.loss(turn.now()), turn);
         }
     }
 
     /// Makes the standby the volume.
     ///
-    /// @param request see [Volume#failOverTo]
-    static void commit(StandbyGroup group, String request, Duration loss, Turn turn) {
+    /// @param requestId see [Volume#failOverTo]
+    static void commit(StandbyGroup group, String requestId, Duration loss, Turn turn) {
         View view = turn.view();
         Node target = view.nodes().require(group.standby().orElseThrow().node());
         VolumeReason reason = switch (group.findFault(view).orElse(Standby.Fault.DISK_STALLED)) {
@@ -290,14 +290,14 @@ public final class Failovers {
             case FILES_MISSING -> VolumeReason.FILES_MISSING;
             case IMPAIRED -> VolumeReason.NODE_IMPAIRED;
         };
-        Decision.Initiator by = request.isEmpty() ? Decision.Initiator.LEADER : Decision.Initiator.USER;
+        Decision.Initiator initiator = requestId.isEmpty() ? Decision.Initiator.LEADER : Decision.Initiator.USER;
         Optional<Standbys.Failback> failback = Fences.supportsHandovers(view, List.of(group.owner(), target.id()))
                 ? Optional.of(new Standbys.Failback(group.owner(), false))
                 : Optional.empty();
         for (Volume volume : group.volumes()) {
-            Volume next = volume.failOverTo(target, request, loss, turn.now());
+            Volume next = volume.failOverTo(target, requestId, loss, turn.now());
             turn.put(next.withStandbys(next.standbys().withFailback(failback)));
-            turn.decide(new Decision.Failover(volume, volume.home().hostname(), target.hostname(), reason, loss, by));
+            turn.decide(new Decision.Failover(volume, volume.home().hostname(), target.hostname(), reason, loss, initiator));
         }
     }
 

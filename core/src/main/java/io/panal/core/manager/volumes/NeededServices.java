@@ -49,15 +49,15 @@ final class NeededServices {
         return search.found;
     }
 
-    private void collectDependencies(Service asker) {
-        Set<String> names = referencedHostNames(asker);
-        for (Id<Network> id : Attachments.namedBy(asker.spec(), view)) {
+    private void collectDependencies(Service dependent) {
+        Set<String> names = referencedHostNames(dependent);
+        for (Id<Network> id : Attachments.namedBy(dependent.spec(), view)) {
             Network network = view.networks().require(id);
             for (Service other : view.servicesIn(network)) {
                 boolean isNeeded = !network.isNodeLocal()
-                        && !other.id().equals(asker.id())
+                        && !other.id().equals(dependent.id())
                         && other.jobStatus().isEmpty()
-                        && Stacks.of(other, view).equals(Stacks.of(asker, view))
+                        && Stacks.of(other, view).equals(Stacks.of(dependent, view))
                         && (names.contains(other.spec().name())
                                 || Attachments.aliases(other.spec(), network).stream()
                                         .anyMatch(names::contains));

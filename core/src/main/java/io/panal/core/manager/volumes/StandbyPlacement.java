@@ -30,15 +30,15 @@ final class StandbyPlacement {
         View view = turn.view();
         // While the owner is lost, a standby may be the only copy.
         StandbyGroup group = stored.isLost(view) ? stored : withdrawForbidden(stored, view);
-        Optional<Standby> present = group.standby();
+        Optional<Standby> current = group.standby();
         if (group.isLost(view)) {
             return fallBackToPreviousStandby(group, view)
-                    .orElseGet(() -> present.isEmpty() ? group.volumes() : applyCommonStandby(group, present, turn));
+                    .orElseGet(() -> current.isEmpty() ? group.volumes() : applyCommonStandby(group, current, turn));
         }
-        boolean stays = present.isPresent()
-                && present.flatMap(Standby::unfitSince).stream()
+        boolean stays = current.isPresent()
+                && current.flatMap(Standby::unfitSince).stream()
                         .allMatch(since -> turn.adjustForClockJumps(since).plus(UNFIT_TIMEOUT).isAfter(turn.now()));
-        return applyCommonStandby(group, stays ? present : chooseNewStandby(group, turn, disks).or(() -> present), turn);
+        return applyCommonStandby(group, stays ? current : chooseNewStandby(group, turn, disks).or(() -> current), turn);
     }
 
     /// Retires the standbys on nodes that may no longer have a copy. These nodes then delete them.

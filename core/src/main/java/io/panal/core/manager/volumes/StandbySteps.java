@@ -35,19 +35,19 @@ final class StandbySteps {
     /// A program without a health check gets this much time to create or recover its files.
     private static final Duration SETTLING_TIME = Duration.ofSeconds(15);
 
-    private final Map<String, Instant> looks = new TreeMap<>();
+    private final Map<String, Instant> recheckTimes = new TreeMap<>();
     private final NavigableSet<Recheck> byTime =
             new TreeSet<>(Comparator.comparing(Recheck::at).thenComparing(Recheck::volume));
     /// The origins of the groups whose round is due, or runs under a disruption budget.
-    private final NavigableSet<String> asking = new TreeSet<>();
+    private final NavigableSet<String> awaitingAdmission = new TreeSet<>();
 
     /// The volumes whose standbys [#examineQueued] has yet to examine.
-    private final NavigableSet<String> noted = new TreeSet<>();
+    private final NavigableSet<String> queued = new TreeSet<>();
 
     private record Recheck(Instant at, String volume) {}
 
     Instant wakeAt() {
-        if (!noted.isEmpty()) {
+        if (!queued.isEmpty()) {
             return Instant.EPOCH;
         }
         return byTime.isEmpty() ? Instant.MAX : byTime.first().at();
@@ -59,24 +59,24 @@ final class StandbySteps {
         while (!byTime.isEmpty() && !byTime.first().at().isAfter(now)) {
             names.add(byTime.removeFirst().volume());
         }
-        names.forEach(looks::remove);
+        names.forEach(recheckTimes::remove);
         return names;
     }
 
     private void recheckAt(StandbyGroup group, Instant at) {
         String name = group.origin().name();
-        Optional.ofNullable(looks.put(name, at)).ifPresent(previous -> byTime.remove(new Recheck(previous, name)));
+        Optional.ofNullable(recheckTimes.put(name, at)).ifPresent(previous -> byTime.remove(new Recheck(previous, name)));
         byTime.add(new Recheck(at, name));
     }
 
     void enqueue(String volume) {
-        noted.add(volume);
+        queued.add(volume);
     }
 
     /// Examines the standbys of the noted volumes, once for each group.
     void examineQueued(Turn turn, UnclaimedVolumes disks) {
-        while (!noted.isEmpty() && !turn.isFull()) {
-            String name = noted.removeFirst();
+        while (!queued.isEmpty() && !turn.isFull()) {
+            String name = queued.removeFirst();
             turn.clearSuspect();
             if (turn.view().mounts().usersOf(name).stream().allMatch(user -> turn.tryWorkOn(user.service()))) {
                 turn.view().volumeNamed(name).ifPresent(volume -> examine(volume, turn, disks));
@@ -86,7 +86,7 @@ final class StandbySteps {
 
     private void examine(Volume volume, Turn turn, UnclaimedVolumes disks) {
         Optional<StandbyGroup> found = StandbyGroup.of(volume, turn.view());
-        found.ifPresent(group -> group.volumes().forEach(member -> noted.remove(member.name())));
+        found.ifPresent(group -> group.volumes().forEach(member -> queued.remove(member.name())));
         if (found.isEmpty()) {
             // While the owner is lost, the standby may be the only copy.
             if (VolumeWaits.explainUnreachable(volume, turn.view()).isEmpty()) {
@@ -124,7 +124,7 @@ final class StandbySteps {
                     || turn.view().nodes().require(group.owner()).spec().availability() == Node.Availability.DRAIN;
             recheckAt(group, mayLeave ? turn.now().plus(POLL_INTERVAL) : dueAt(group, turn.view()));
         } else if (!group.isRunning() || hasDisruptionBudget(group, turn.view())) {
-            asking.add(group.origin().name());
+            awaitingAdmission.add(group.origin().name());
             recheckAt(group, DisruptionBudget.retryAt(turn));
         }
     }
@@ -232,19 +232,19 @@ return !group.isLost(view) && standbyIsUp && volumesAreIdle;
 
     /// Begins the rounds that are due, the longest waiting first, and ends those that a budget no longer allows.
     void admitRounds(Turn turn) {
-        if (asking.isEmpty()) {
+        if (awaitingAdmission.isEmpty()) {
             return;
         }
         turn.clearSuspect();
         View view = turn.view();
-        List<StandbyGroup> groups = asking.stream()
+        List<StandbyGroup> groups = awaitingAdmission.stream()
                 .flatMap(name -> view.volumeNamed(name).flatMap(volume -> StandbyGroup.of(volume, view)).stream())
                 .filter(group -> canReplicate(group, view) && hasCommonStandby(group))
                 .distinct()
                 .sorted(Comparator.comparing((StandbyGroup group) -> !group.isRunning())
                         .thenComparing(StandbySteps::nextRoundAt))
                 .toList();
-        asking.clear();
+        awaitingAdmission.clear();
         var budgets = new VolumeDisruptions(turn);
         for (StandbyGroup group : groups) {
             if (turn.isFull()) {

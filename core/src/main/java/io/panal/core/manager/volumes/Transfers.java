@@ -109,13 +109,13 @@ public final class Transfers {
         }
         VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
         String avoided = failed.map(Volume.Outcome::result).orElse("");
-        Optional<Node> ofStandby = standby.flatMap(StandbyGroup::standby)
+        Optional<Node> standbyNode = standby.flatMap(StandbyGroup::standby)
                 .filter(known -> canHandOver
                         && !hasFailedDisk
                         && (known.failure().isEmpty() || !known.node().value().equals(avoided)))
                 .flatMap(known -> view.nodes().find(known.node()))
                 .filter(CopyNodes.of(group.volumes(view), view)::allows);
-        Optional<Node> target = ofStandby
+        Optional<Node> target = standbyNode
                 .or(() -> VolumeDestinations.forEvacuation(group, avoided, view))
                 .filter(node -> !volume.isOwnedBy(node.id()));
         if (isBetterLeft(group, target, view)) {
@@ -126,13 +126,13 @@ public final class Transfers {
                 target.isEmpty()
                         ? Optional.of(explainNoTarget(volume, group, view))
                         : moving.stream()
-                                .flatMap(each -> obstacle(each, view)
-                                        .or(() -> standby.isPresent() ? Optional.empty() : checkCompanionMovesAtDrain(each, volume))
+                                .flatMap(member -> obstacle(member, view)
+                                        .or(() -> standby.isPresent() ? Optional.empty() : checkCompanionMovesAtDrain(member, volume))
                                         .stream())
                                 .findFirst()
                                 // The label that allows a failover has accepted that bind mounts stay behind.
                                 .or(() -> isAutomatic ? Optional.empty() : checkWritableBindMounts(group, volume));
-        if (refusal.isEmpty() && ofStandby.isPresent()) {
+        if (refusal.isEmpty() && standbyNode.isPresent()) {
             Handovers.begin(standby.orElseThrow(), turn.newId().value(), Handover.Cause.DRAIN, turn);
         } else if (refusal.isEmpty()) {
             begin(
@@ -257,13 +257,13 @@ public final class Transfers {
                 : together.stream()
                         .flatMap(name -> view.volumeNamed(name).stream())
                         .toList();
-        Optional<Volume> left = all.stream()
+        Optional<Volume> droppedOut = all.stream()
                 .filter(volume -> volume.transfer()
                         .filter(other -> jointlyRestoredNames(other).equals(together))
                         .isEmpty())
                 .findFirst();
-        if (left.isPresent() || all.size() < together.size()) {
-            abort(outcomeAfterCompanionEnded(left, transfer, turn), turn);
+        if (droppedOut.isPresent() || all.size() < together.size()) {
+            abort(outcomeAfterCompanionEnded(droppedOut, transfer, turn), turn);
             return;
         }
         boolean isDone = all.stream()
@@ -308,16 +308,16 @@ public final class Transfers {
     }
 
     /// The end of a restore after that of another volume which was to be restored with it.
-    private static Volume.Outcome outcomeAfterCompanionEnded(Optional<Volume> left, Volume.Transfer transfer, Turn turn) {
+    private static Volume.Outcome outcomeAfterCompanionEnded(Optional<Volume> droppedOut, Volume.Transfer transfer, Turn turn) {
         Optional<Volume.Outcome> cause =
-                left.flatMap(volume -> volume.transfers().last());
+                droppedOut.flatMap(volume -> volume.transfers().last());
         String target = transfer.target().value();
         if (cause.filter(last -> last.ending() == Volume.Ending.CANCELLED).isPresent()) {
             return Volume.Outcome.ofCancellation(transfer.id(), turn.now(), target);
         }
         String error = "%s could not be restored with it: %s"
                 .formatted(
-                        left.map(Volume::name).orElse("another volume"),
+                        droppedOut.map(Volume::name).orElse("another volume"),
                         cause.filter(Volume.Outcome::isFailed)
                                 .map(Volume.Outcome::error)
                                 .orElse("try again"));

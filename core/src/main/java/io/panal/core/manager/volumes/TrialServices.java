@@ -27,7 +27,7 @@ public final class TrialServices {
     private final View view;
     private final String command;
     private final TrialRights rights;
-    private final List<Service> mounting = new ArrayList<>();
+    private final List<Service> mountingServices = new ArrayList<>();
     private final List<Service> partners = new ArrayList<>();
     private final List<String> gaps = new ArrayList<>();
 
@@ -59,7 +59,7 @@ public final class TrialServices {
 
     /// Returns all services that may start.
     public List<Service> all() {
-        return Stream.concat(mounting.stream(), partners.stream()).toList();
+        return Stream.concat(mountingServices.stream(), partners.stream()).toList();
     }
 
     /// Returns the check to store with one of the restored volumes.
@@ -68,7 +68,7 @@ public final class TrialServices {
         return new Volume.Check(
                 restored.backups().lastGood().orElseThrow().result(),
                 command,
-                mounting.stream().map(Service::revision).toList(),
+                mountingServices.stream().map(Service::revision).toList(),
                 isOrigin ? partners.stream().map(Service::revision).toList() : List.of(),
                 isOrigin ? gaps.stream().distinct().limit(GAPS_MAX).toList() : List.of());
     }
@@ -88,7 +88,7 @@ public final class TrialServices {
     private void addMounting(Service service) {
         Optional<Service> exposed = findExposed(service);
         if (exposed.isEmpty()) {
-            mounting.add(service);
+            mountingServices.add(service);
         } else if (isWriter(service)) {
             recordOmission(service, exposed.get());
         }

@@ -82,12 +82,12 @@ public final class VolumeReportHandler {
         return next;
     }
 
-    private static Volume applyEvent(Volume volume, Id<Node> node, VolumeReports.OrderStatus news, Instant now) {
+    private static Volume applyEvent(Volume volume, Id<Node> node, VolumeReports.OrderStatus event, Instant now) {
         Optional<Volume.Transfer> received = volume.transfer()
                 .filter(transfer -> transfer.isFailback()
                         ? volume.isOwnedBy(node)
                         : transfer.target().equals(node));
-        return switch (news) {
+        return switch (event) {
             case VolumeReports.Released _ -> volume.withoutPreviousOwner(node);
             case VolumeReports.Copied copied ->
                 received.filter(transfer ->
@@ -131,22 +131,22 @@ public final class VolumeReportHandler {
                 : volume.withStandby(current.get().withoutCopy());
     }
 
-    private static Volume applyOwnerEvent(Volume volume, Id<Node> node, VolumeReports.OrderStatus news, Instant now) {
-        Volume.Condition known = volume.condition();
-        boolean isRemoving = known.state() == Volume.State.REMOVING;
-        return switch (news) {
+    private static Volume applyOwnerEvent(Volume volume, Id<Node> node, VolumeReports.OrderStatus event, Instant now) {
+        Volume.Condition condition = volume.condition();
+        boolean isRemoving = condition.state() == Volume.State.REMOVING;
+        return switch (event) {
             case VolumeReports.Kept(long epoch, long bytes, String notice) ->
                 isRemoving || epoch > volume.home().epoch() + EPOCHS_AHEAD_MAX
                         ? volume
                         : volume.withEpochAtLeast(epoch)
                                 .withCondition(new Volume.Condition(
-                                        Volume.State.PRESENT, bytes < 0 ? known.sizeBytes() : bytes, notice));
+                                        Volume.State.PRESENT, bytes < 0 ? condition.sizeBytes() : bytes, notice));
             case VolumeReports.Waiting(String reason) ->
-                volume.withCondition(new Volume.Condition(known.state(), known.sizeBytes(), reason));
+                volume.withCondition(new Volume.Condition(condition.state(), condition.sizeBytes(), reason));
             case VolumeReports.Missing _ ->
                 isRemoving
                         ? volume
-                        : volume.withCondition(new Volume.Condition(Volume.State.MISSING, known.sizeBytes(), ""));
+                        : volume.withCondition(new Volume.Condition(Volume.State.MISSING, condition.sizeBytes(), ""));
             case VolumeReports.Gone _ -> volume.withoutOwner().withoutPreviousOwner(node);
             case VolumeReports.Saved saved -> endMatchingBackupRun(volume, backupOutcome(volume, saved, now));
             case VolumeReports.Failed(String run, String reason) ->

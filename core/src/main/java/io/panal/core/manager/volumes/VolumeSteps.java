@@ -39,7 +39,7 @@ public final class VolumeSteps {
     /// What a volume's change weighs in a batch beside its count: it takes about five times the work of a task's.
     static final int CHANGE_BYTES = 4 << 10;
 
-    private final NavigableSet<String> open = new TreeSet<>();
+    private final NavigableSet<String> queued = new TreeSet<>();
     /// Volumes whose backup or move depends on a disruption budget.
     private final NavigableSet<String> disrupting = new TreeSet<>();
 
@@ -49,43 +49,43 @@ public final class VolumeSteps {
 
     private final StandbySteps standbys = new StandbySteps();
 
-    private Instant sweepAt = Instant.EPOCH;
-    private Instant budgetsAt = Instant.EPOCH;
+    private Instant nextSweepAt = Instant.EPOCH;
+    private Instant nextBudgetCheck = Instant.EPOCH;
 
     /// Steps that examine only the volumes that changes affect.
     public static VolumeSteps withoutSweep() {
         var steps = new VolumeSteps();
-        steps.sweepAt = Instant.MAX;
+        steps.nextSweepAt = Instant.MAX;
         return steps;
     }
 
     /// Examines all volumes in the next turn, because the changes of the last one may be lost.
     public void scheduleFullSweep() {
-        sweepAt = Instant.EPOCH;
+        nextSweepAt = Instant.EPOCH;
     }
 
     /// When the next turn is needed.
     public Instant wakeAt() {
-        if (!open.isEmpty()) {
+        if (!queued.isEmpty()) {
             return Instant.EPOCH;
         }
         return Collections.min(List.of(
-                sweepAt,
+                nextSweepAt,
                 deferred.wakeAt(),
                 deferredTransfers.wakeAt(),
                 standbys.wakeAt(),
-                disrupting.isEmpty() ? sweepAt : budgetsAt));
+                disrupting.isEmpty() ? nextSweepAt : nextBudgetCheck));
     }
 
     /// Runs before the services are examined, so that a task on a drained node runs on while its volume is copied.
     public void reconcile(Turn turn, UnclaimedVolumes unclaimed) {
-        if (!sweepAt.isAfter(turn.now())) {
-            turn.view().volumes().all().forEach(volume -> open.add(volume.name()));
-            turn.view().volumesMounted().forEach(open::add);
-            sweepAt = turn.wakeTimeFor(turn.wallTime().truncatedTo(ChronoUnit.MINUTES).plus(Duration.ofMinutes(1)));
+        if (!nextSweepAt.isAfter(turn.now())) {
+            turn.view().volumes().all().forEach(volume -> queued.add(volume.name()));
+            turn.view().volumesMounted().forEach(queued::add);
+            nextSweepAt = turn.wakeTimeFor(turn.wallTime().truncatedTo(ChronoUnit.MINUTES).plus(Duration.ofMinutes(1)));
         }
-        open.addAll(standbys.takeDue(turn.now()));
-        if (open.isEmpty()
+        queued.addAll(standbys.takeDue(turn.now()));
+        if (queued.isEmpty()
                 && standbys.wakeAt().isAfter(turn.now())
                 && deferred.isEmpty()
                 && deferredTransfers.isEmpty()
@@ -107,14 +107,14 @@ public final class VolumeSteps {
     }
 
     private void advanceTransfers(Turn turn) {
-        boolean mayHaveNews = !turn.draft().isEmpty() || deferredTransfers.isEmpty();
+        boolean shouldEnqueue = !turn.draft().isEmpty() || deferredTransfers.isEmpty();
         for (String transfer : turn.view().transfers().toList()) {
             Optional<String> stack = turn.view().volumesInTransfer(transfer).stream()
                     .findFirst()
                     .flatMap(volume -> findDeployersStack(volume.name(), turn.view()));
             if (stack.isEmpty() && !turn.isFull()) {
                 advanceTransfer(transfer, turn);
-            } else if (stack.isPresent() && mayHaveNews) {
+            } else if (stack.isPresent() && shouldEnqueue) {
                 deferredTransfers.add(stack.get(), transfer);
             }
         }
@@ -129,14 +129,14 @@ public final class VolumeSteps {
         }
         if (turn.view().volumesInTransfer(transfer).isEmpty()) {
             // A drain may find another target before the services stop its tasks.
-            open.addAll(names);
+            queued.addAll(names);
         }
     }
 
     private void examineQueued(Turn turn, UnclaimedVolumes unclaimed) {
 
-        while (!open.isEmpty() && !turn.isFull()) {
-            String name = open.removeFirst();
+        while (!queued.isEmpty() && !turn.isFull()) {
+            String name = queued.removeFirst();
             if (!deferred.contains(name)) {
                 findDeployersStack(name, turn.view())
                         .ifPresentOrElse(stack -> deferred.add(stack, name), () -> examineUnlessQuarantined(name, turn, unclaimed));
@@ -168,7 +168,7 @@ public final class VolumeSteps {
         turn.clearSuspect();
         if (turn.view().mounts().usersOf(name).stream().allMatch(user -> turn.tryWorkOn(user.service()))) {
             examine(name, turn, unclaimed);
-            budgetsAt = Instant.EPOCH;
+            nextBudgetCheck = Instant.EPOCH;
         }
         if (needsDisruptionBudget(name, turn.view())) {
             disrupting.add(name);
@@ -224,11 +224,11 @@ public final class VolumeSteps {
     }
 
     private void admitBackups(Turn turn) {
-        if (disrupting.isEmpty() || budgetsAt.isAfter(turn.now())) {
+        if (disrupting.isEmpty() || nextBudgetCheck.isAfter(turn.now())) {
             return;
         }
         turn.clearSuspect();
-        budgetsAt = DisruptionBudget.retryAt(turn);
+        nextBudgetCheck = DisruptionBudget.retryAt(turn);
         View view = turn.view();
         disrupting.removeIf(name -> !needsDisruptionBudget(name, view));
         new VolumeDisruptions(turn)
@@ -242,7 +242,7 @@ public final class VolumeSteps {
         View before = turn.draft().base();
         switch (change) {
             case Change.Put(Volume volume) -> {
-                open.add(volume.name());
+                queued.add(volume.name());
                 // The volumes that moved together with one that has failed.
                 volume.transfers().last().filter(last -> !last.isGood()).ifPresent(last -> Transfers.abort(last, turn));
             }
@@ -273,15 +273,15 @@ public final class VolumeSteps {
                 : task.nodeId().map(view::volumesOn).orElse(List.of());
         volumes.stream()
                 .filter(volume -> volume.transfers().standbys().isPresent())
-                .forEach(volume -> open.add(volume.name()));
+                .forEach(volume -> queued.add(volume.name()));
     }
 
     private void enqueueVolumesOf(Stored<?> object, View view) {
         if (object instanceof Node node) {
-            view.volumesOn(node.id()).forEach(volume -> open.add(volume.name()));
+            view.volumesOn(node.id()).forEach(volume -> queued.add(volume.name()));
         } else if (object instanceof Service service) {
-            view.mounts().namesOf(service.id()).forEach(open::add);
-            SlotAddresses.volumesOf(service, view).forEach(volume -> open.add(volume.name()));
+            view.mounts().namesOf(service.id()).forEach(queued::add);
+            SlotAddresses.volumesOf(service, view).forEach(volume -> queued.add(volume.name()));
         }
     }
 

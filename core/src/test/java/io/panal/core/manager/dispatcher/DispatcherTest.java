@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class DispatcherTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
-    private static final Id<Node> LOUD = new Id<>("loud");
+    private static final Id<Node> FLOODING_NODE = new Id<>("loud");
     private static final Id<Node> OTHER = new Id<>("other");
 
     private final Dispatcher dispatcher = new Dispatcher(Limits.DEFAULT, NOW);
@@ -43,28 +43,28 @@ class DispatcherTest {
     /// Reports wait as long as a commit takes, and these few would take 64 MB.
     @Test
     void aNodeWithFewButLargeReportsIsDisconnected() {
-        openSession(LOUD);
+        openSession(FLOODING_NODE);
         openSession(OTHER);
         var large = new Report(new Id<>("a".repeat(1 << 20)), TaskStatus.of(NOW, TaskState.RUNNING, "started"));
 
         report(OTHER, 1_000);
-        dispatcher.onTasksReported(new Reported(LOUD, "of loud", Collections.nCopies(32, large)), NOW);
+        dispatcher.onTasksReported(new Reported(FLOODING_NODE, "of loud", Collections.nCopies(32, large)), NOW);
         report(OTHER, 1);
 
         assertThat(dispatcher.onHeartbeat(OTHER, "of other", NOW)).isTrue();
-        assertThat(dispatcher.onHeartbeat(LOUD, "of loud", NOW)).isFalse();
+        assertThat(dispatcher.onHeartbeat(FLOODING_NODE, "of loud", NOW)).isFalse();
     }
 
     @Test
     void aNodeWithTooManyReportsIsDisconnectedWithoutAffectingOthers() {
-        openSession(LOUD);
+        openSession(FLOODING_NODE);
         openSession(OTHER);
 
         report(OTHER, 1);
-        report(LOUD, Limits.DEFAULT.waitingReports());
+        report(FLOODING_NODE, Limits.DEFAULT.waitingReports());
         report(OTHER, 1);
 
         assertThat(dispatcher.onHeartbeat(OTHER, "of other", NOW)).isTrue();
-        assertThat(dispatcher.onHeartbeat(LOUD, "of loud", NOW)).isFalse();
+        assertThat(dispatcher.onHeartbeat(FLOODING_NODE, "of loud", NOW)).isFalse();
     }
 }

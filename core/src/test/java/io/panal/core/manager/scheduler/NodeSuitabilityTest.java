@@ -68,13 +68,13 @@ class NodeSuitabilityTest {
         TaskSpec db = task(", \"Resources\": {\"Reservations\": {\"NanoCPUs\": 3000000000, \"MemoryBytes\": %d}}"
                 .formatted((13L << 30) / 2));
         TaskSpec web = task(more);
-        Service asked = service("web", web);
+        Service webService = service("web", web);
         View view = View.EMPTY.after(new Batch(
                 NOW,
                 List.of(
                         new Change.Put(node),
                         new Change.Put(service("db", db)),
-                        new Change.Put(asked),
+                        new Change.Put(webService),
                         new Change.Put(revision("db", db, PORT)),
                         new Change.Put(revision("web", web, hostPorts)),
                         new Change.Put(Task.create(
@@ -83,7 +83,7 @@ class NodeSuitabilityTest {
                                         TaskState.RUNNING,
                                         NOW)
                                 .assignedTo(new Id<>("a"), NOW)))));
-        return NodeSuitability.of(asked, view).getFirst().reason();
+        return NodeSuitability.of(webService, view).getFirst().reason();
     }
 
     private static Revision revision(String service, TaskSpec spec, PortConfig... hostPorts) {

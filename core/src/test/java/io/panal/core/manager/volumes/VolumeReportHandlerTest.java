@@ -28,10 +28,10 @@ class VolumeReportHandlerTest {
             .withTransfer(Volume.Transfer.start("move", new Id<>("target"), Optional.empty())
                     .withPhase(Volume.Phase.FINISHING));
 
-    private static boolean isReportApplied(String node, long epoch, VolumeReports.OrderStatus news) {
+    private static boolean isReportApplied(String node, long epoch, VolumeReports.OrderStatus report) {
         View view = View.EMPTY.after(new Batch(NOW, List.of(new Change.Put(MOVING))));
         var turn = new Turn(view, new Moment(NOW, ClockJumps.NONE), new IdGenerator(1), Limits.DEFAULT);
-        VolumeReportHandler.apply(new Id<>(node), List.of(new VolumeReports.Report(MOVING.id(), epoch, news)), turn);
+        VolumeReportHandler.apply(new Id<>(node), List.of(new VolumeReports.Report(MOVING.id(), epoch, report)), turn);
         return !turn.draft().isEmpty();
     }
 
@@ -63,7 +63,7 @@ class VolumeReportHandlerTest {
     @Test
     void aCopyWithAHigherEpochBecomesTheOwnerOnlyAfterASwarmRestore() {
         Node other = Node.create(new Id<>("other"), Node.Role.WORKER, "10.0.0.2");
-        BiFunction<Volume, Long, Volume> told = (volume, epoch) -> {
+        BiFunction<Volume, Long, Volume> applyReport = (volume, epoch) -> {
             View view = View.EMPTY.after(new Batch(NOW, List.of(new Change.Put(other), new Change.Put(volume))));
             var turn = new Turn(view, new Moment(NOW, ClockJumps.NONE), new IdGenerator(1), Limits.DEFAULT);
             VolumeReportHandler.apply(
@@ -73,9 +73,9 @@ class VolumeReportHandlerTest {
             return turn.view().volumes().require(volume.id());
         };
 
-        assertThat(told.apply(MOVING, 3L).owner()).isEqualTo(MOVING.owner());
-        assertThat(told.apply(MOVING.markStateRestored(), 1L).owner()).isEqualTo(MOVING.owner());
-        Volume found = told.apply(MOVING.markStateRestored(), 3L);
+        assertThat(applyReport.apply(MOVING, 3L).owner()).isEqualTo(MOVING.owner());
+        assertThat(applyReport.apply(MOVING.markStateRestored(), 1L).owner()).isEqualTo(MOVING.owner());
+        Volume found = applyReport.apply(MOVING.markStateRestored(), 3L);
         assertThat(found.owner()).contains(other.id());
         assertThat(found.home().epoch()).isEqualTo(3);
         assertThat(found.home().former()).containsExactly(new Volume.PreviousOwner(new Id<>("owner"), false));

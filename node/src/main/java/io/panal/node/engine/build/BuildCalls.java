@@ -114,7 +114,7 @@ public final class BuildCalls {
     private StoredImage runClassicBuild(
             Call call, BuildParameters.Order order, UploadedArchive upload, ProgressLines lines, Consumer<String> steps)
             throws IOException, InterruptedException {
-        HostConfig wishes = BuildOptions.of(order.commands());
+        HostConfig hostConfig = BuildOptions.of(order.commands());
         BuildParameters.Source source = order.source();
         String file = source.dockerfile().isEmpty() ? "Dockerfile" : source.dockerfile();
         if (!source.remote().isEmpty()) {
@@ -158,7 +158,7 @@ public final class BuildCalls {
         var surroundings = new Build.Environment(
                 host.containers(),
                 bases,
-                new BuildCommandRunner(host, order.commands().networkmode(), wishes).retainContainers(containerRetention(call)),
+                new BuildCommandRunner(host, order.commands().networkmode(), hostConfig).retainContainers(containerRetention(call)),
                 upload.directory());
         StoredImage image = Builder.run(
                 build,
@@ -220,19 +220,19 @@ public final class BuildCalls {
     }
 
     private void prune(Call call) throws IOException {
-        BuildParameters.Prune asked = call.read(BuildParameters.Prune.class);
-        List<StepCache.CacheRecord> gone = buildkit.cache()
+        BuildParameters.Prune parameters = call.read(BuildParameters.Prune.class);
+        List<StepCache.CacheRecord> prunedEntries = buildkit.cache()
                 .prune(new StepCache.Limits(
                         PruneFilters.of(call.query(), Instant.now()).until(),
-                        Math.max(asked.reservedSpace(), asked.keepStorage()),
-                        asked.maxUsedSpace(),
-                        asked.minFreeSpace()));
+                        Math.max(parameters.reservedSpace(), parameters.keepStorage()),
+                        parameters.maxUsedSpace(),
+                        parameters.minFreeSpace()));
         ObjectNode node = JsonBodies.object();
         var deleted = node.putArray("CachesDeleted");
-        gone.forEach(each -> deleted.add(each.id()));
+        prunedEntries.forEach(entry -> deleted.add(entry.id()));
         node.put(
                 "SpaceReclaimed",
-                gone.stream().mapToLong(StepCache.CacheRecord::sizeBytes).sum());
+                prunedEntries.stream().mapToLong(StepCache.CacheRecord::sizeBytes).sum());
         JsonBodies.respondJson(call, 200, node);
     }
 }

@@ -48,9 +48,9 @@ public final class BuildkitBuilds implements Builds {
     }
 
     @Override
-    public Build.CommandRunner commandRunner(String network, boolean hasHost, Map<String, String> wishes) throws IOException {
+    public Build.CommandRunner commandRunner(String network, boolean hasHost, Map<String, String> options) throws IOException {
         Map<String, List<String>> parameters = new TreeMap<>();
-        wishes.forEach((name, value) -> parameters.put(name, List.of(value)));
+        options.forEach((name, value) -> parameters.put(name, List.of(value)));
         return new BuildCommandRunner(
                 host,
                 network,

@@ -13,19 +13,19 @@ import java.util.function.Consumer;
 /// The output of the first unfinished step is sent at once; the output of the others waits for their turn.
 public final class ClassicSteps implements Build.ProgressListener {
     /// Limit in bytes for the waiting output of one step.
-    private static final int MOST_KEPT = 2 << 20;
+    private static final int BUFFERED_OUTPUT_MAX = 2 << 20;
 
-    private static final String CLIPPED = "\n[output clipped: more than 2 MiB before the steps above had ended]\n";
+    private static final String CLIPPED_NOTICE = "\n[output clipped: more than 2 MiB before the steps above had ended]\n";
 
     /// Clients tell a command's standard error from its output only by these two.
-    private static final String RED = "\033[91m";
+    private static final String ANSI_RED = "\033[91m";
 
-    private static final String PLAIN = "\033[0m";
+    private static final String ANSI_RESET = "\033[0m";
 
     private final Consumer<String> lines;
     private final Consumer<StoredImage> stages;
-    private final TreeMap<Integer, BufferedStep> waiting = new TreeMap<>();
-    private int turn = 1;
+    private final TreeMap<Integer, BufferedStep> pendingSteps = new TreeMap<>();
+    private int currentStepNumber = 1;
     private boolean failed;
 
     /// @param stages receives the image of each stage before the target
@@ -37,7 +37,7 @@ public final class ClassicSteps implements Build.ProgressListener {
     @Override
     public synchronized Build.Step onStepStarted(Build.Heading heading) {
         BufferedStep step = new BufferedStep(heading.number());
-        waiting.put(heading.number(), step);
+        pendingSteps.put(heading.number(), step);
         step.print("Step %d/%d : %s\n".formatted(heading.number(), heading.total(), heading.text()));
         return step;
     }
@@ -52,21 +52,21 @@ public final class ClassicSteps implements Build.ProgressListener {
     public void warn(String rule, String text, int line) {}
 
     private void advancePastFinishedSteps() {
-        BufferedStep first = waiting.get(turn);
+        BufferedStep first = pendingSteps.get(currentStepNumber);
         while (first != null) {
             first.flush();
             if (!first.ended) {
                 return;
             }
-            waiting.remove(turn);
-            turn++;
-            first = waiting.get(turn);
+            pendingSteps.remove(currentStepNumber);
+            currentStepNumber++;
+            first = pendingSteps.get(currentStepNumber);
         }
     }
 
     private final class BufferedStep implements Build.Step {
         private final int number;
-        private final StringBuilder kept = new StringBuilder();
+        private final StringBuilder buffer = new StringBuilder();
         private boolean clipped;
         private boolean ended;
 
@@ -79,22 +79,22 @@ public final class ClassicSteps implements Build.ProgressListener {
                 if (failed) {
                     return;
                 }
-                if (number == turn) {
+                if (number == currentStepNumber) {
                     flush();
                     lines.accept(text);
-                } else if (kept.length() + text.length() <= MOST_KEPT) {
-                    kept.append(text);
+                } else if (buffer.length() + text.length() <= BUFFERED_OUTPUT_MAX) {
+                    buffer.append(text);
                 } else if (!clipped) {
                     clipped = true;
-                    kept.append(CLIPPED);
+                    buffer.append(CLIPPED_NOTICE);
                 }
             }
         }
 
         private void flush() {
-            if (!kept.isEmpty()) {
-                lines.accept(kept.toString());
-                kept.setLength(0);
+            if (!buffer.isEmpty()) {
+                lines.accept(buffer.toString());
+                buffer.setLength(0);
             }
         }
 
@@ -102,7 +102,7 @@ public final class ClassicSteps implements Build.ProgressListener {
         public OutputReceiver output() {
             return (stream, bytes) -> {
                 String text = new String(bytes, StandardCharsets.UTF_8);
-                print(stream == LogStream.STDERR ? RED + text + PLAIN : text);
+                print(stream == LogStream.STDERR ? ANSI_RED + text + ANSI_RESET : text);
             };
         }
 
@@ -124,7 +124,7 @@ public final class ClassicSteps implements Build.ProgressListener {
             synchronized (ClassicSteps.this) {
                 // Steps that are cancelled because of this one print nothing more.
                 if (!failed) {
-                    waiting.values().forEach(BufferedStep::flush);
+                    pendingSteps.values().forEach(BufferedStep::flush);
                     failed = true;
                 }
             }

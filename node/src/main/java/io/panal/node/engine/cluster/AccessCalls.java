@@ -185,11 +185,11 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                 .iterator();
         for (Node node : nodes) {
             Future<Lines> response = responses.next();
-            Lines given = response.state() == Future.State.SUCCESS
+            Lines nodeLines = response.state() == Future.State.SUCCESS
                     ? response.resultNow()
                     : new Lines(List.of(), List.of("it does not respond, so its lines are missing"));
-            given.lines().forEach(line -> lines.add(line.withNode(node.hostname())));
-            given.problems().forEach(reason -> problems.add("node %s: %s".formatted(node.hostname(), reason)));
+            nodeLines.lines().forEach(line -> lines.add(line.withNode(node.hostname())));
+            nodeLines.problems().forEach(reason -> problems.add("node %s: %s".formatted(node.hostname(), reason)));
         }
         lines.sort(Comparator.comparing(AuditLine::time));
         JsonBodies.respondJson(

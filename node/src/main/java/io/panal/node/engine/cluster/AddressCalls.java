@@ -40,9 +40,9 @@ public record AddressCalls(Swarm swarm, NodeProxies proxies) {
                 .withProtectedHook();
         View view = swarm.view();
         Optional<Response> refusal = AddressControl.validateAdd(requested, view);
-        List<Node> asked = refusal.isPresent() ? List.of() : AddressCandidates.of(requested, view);
+        List<Node> candidates = refusal.isPresent() ? List.of() : AddressCandidates.of(requested, view);
         var found = AddressProbe.merge(
-                ParallelQueries.queryAll(asked, node -> () -> proxies.probe(node.id(), requested), TIMEOUT));
+                ParallelQueries.queryAll(candidates, node -> () -> proxies.probe(node.id(), requested), TIMEOUT));
         refusal = refusal.or(() -> AddressProbe.findRejection(found, requested));
         var command = new Command.AddAddress(
                 requested, found.map(AddressProbe::routerIds).orElse(List.of()));

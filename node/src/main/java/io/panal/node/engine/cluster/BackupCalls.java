@@ -41,10 +41,10 @@ public final class BackupCalls implements AutoCloseable {
         Object compute() throws IOException, InterruptedException;
     }
 
-    static void respond(Call call, ResponseSupplier work) throws IOException {
+    static void respond(Call call, ResponseSupplier operation) throws IOException {
         Object response;
         try {
-            response = work.compute();
+            response = operation.compute();
         } catch (HttpRefusal refusal) {
             throw refusal;
         } catch (IOException failed) {
@@ -61,7 +61,7 @@ public final class BackupCalls implements AutoCloseable {
         Map<String, String> settings = new TreeMap<>();
         JsonBodies.body(call)
                 .properties()
-                .forEach(each -> settings.put(each.getKey(), each.getValue().asString("")));
+                .forEach(field -> settings.put(field.getKey(), field.getValue().asString("")));
         BackupResult saved = backups.backUp(settings);
         return JsonBodies.object()
                 .put("Snapshot", saved.snapshot())

@@ -35,30 +35,30 @@ import java.util.regex.Pattern;
 /// The images of services that would be lost with the swarm, because no registry outside it has them.
 public final class BuiltImages {
     /// Such a registry runs on the swarm's own nodes.
-    private static final Pattern INSIDE = Pattern.compile("(localhost|127(\\.\\d+){3}|.*\\.internal)(:\\d+)?");
+    private static final Pattern INTERNAL_REGISTRY_HOST = Pattern.compile("(localhost|127(\\.\\d+){3}|.*\\.internal)(:\\d+)?");
 
     private final LocalImages local;
-    private final ImageSource nodes;
+    private final ImageSource taskImages;
     private final BiPredicate<Reference, TaskImage> isInRegistry;
     private final Path scratch;
 
     /// Registries limit the number of questions.
-    private final Set<TaskImage> published = ConcurrentHashMap.newKeySet();
+    private final Set<TaskImage> imagesInRegistry = ConcurrentHashMap.newKeySet();
 
     /// @param isInRegistry gets a name, and the image with its login
     /// @param scratch a directory that is cleared at the daemon's start
     public BuiltImages(
-            LocalImages local, ImageSource nodes, BiPredicate<Reference, TaskImage> isInRegistry, Path scratch) {
+            LocalImages local, ImageSource taskImages, BiPredicate<Reference, TaskImage> isInRegistry, Path scratch) {
         this.local = local;
-        this.nodes = nodes;
+        this.taskImages = taskImages;
         this.isInRegistry = isInRegistry;
         this.scratch = scratch;
     }
 
     /// Fetches them to this node.
     ///
-    /// @param lacking gets the name of each image that runs somewhere and cannot be fetched
-    List<SwarmBackups.Image> collect(View view, Consumer<String> lacking) throws InterruptedException {
+    /// @param onMissing gets the name of each image that runs somewhere and cannot be fetched
+    List<SwarmBackups.Image> collect(View view, Consumer<String> onMissing) throws InterruptedException {
         Map<TaskImage, Boolean> running = new LinkedHashMap<>();
         for (Service service : view.services().all()) {
             running.merge(
@@ -67,14 +67,14 @@ public final class BuiltImages {
                             .anyMatch(task -> task.status().state() == TaskState.RUNNING),
                     Boolean::logicalOr);
         }
-        published.retainAll(running.keySet());
+        imagesInRegistry.retainAll(running.keySet());
         List<SwarmBackups.Image> images = new ArrayList<>();
-        for (var each : running.entrySet()) {
+        for (var entry : running.entrySet()) {
             try {
-                fetchIfUnpublished(each.getKey()).ifPresent(images::add);
+                fetchIfUnpublished(entry.getKey()).ifPresent(images::add);
             } catch (IOException | InvalidReferenceException _) {
-                if (each.getValue()) {
-                    lacking.accept(each.getKey().reference());
+                if (entry.getValue()) {
+                    onMissing.accept(entry.getKey().reference());
                 }
             }
         }
@@ -84,13 +84,13 @@ public final class BuiltImages {
     private Optional<SwarmBackups.Image> fetchIfUnpublished(TaskImage requested)
             throws IOException, InterruptedException, InvalidReferenceException {
         Reference name = Reference.parse(requested.reference()).withDefaultTag();
-        if (published.contains(requested)
-                || (!INSIDE.matcher(name.domain()).matches() && isInRegistry.test(name, requested))) {
-            published.add(requested);
+        if (imagesInRegistry.contains(requested)
+                || (!INTERNAL_REGISTRY_HOST.matcher(name.domain()).matches() && isInRegistry.test(name, requested))) {
+            imagesInRegistry.add(requested);
             return Optional.empty();
         }
         StoredImage image =
-                local.store().findIntact(nodes.ensure(requested)).orElseThrow(() -> new IOException("it is damaged"));
+                local.store().findIntact(taskImages.ensure(requested)).orElseThrow(() -> new IOException("it is damaged"));
         String tagged = name.name() + name.tag().map(":"::concat).orElse("");
         return Optional.of(new SwarmBackups.Image(
                 tagged + "@" + image.digest(),

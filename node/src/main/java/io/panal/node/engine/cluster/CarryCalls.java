@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 
 /// The requests about Docker's volumes. A manager passes them on to any node; other daemons answer for their server.
 public record CarryCalls(VolumeCarrier local, Swarm swarm) {
-    private static final String RELEASE = "0.3.0";
+    private static final String MINIMUM_RELEASE = "0.3.0";
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(45);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -108,7 +108,7 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
 
     private VolumeCarrier.Response callNode(Node node, Optional<VolumeCarrier.Carry> request) throws InterruptedException {
         String release = node.release();
-        if (Release.isOlder(release, RELEASE)) {
+        if (Release.isOlder(release, MINIMUM_RELEASE)) {
             return VolumeCarrier.Response.ofError("the node runs Panal %s: upgrade it first".formatted(release));
         }
         try {
@@ -156,9 +156,9 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
 
     /// Lets a deployment follow at once. The volume has changed sides whatever the leader says, and a swarm with
     /// older nodes refuses the question.
-    private void awaitLeader(Command question) throws IOException, InterruptedException {
+    private void awaitLeader(Command command) throws IOException, InterruptedException {
         Deadline end = Deadline.after(LEADER_TIMEOUT);
-        while (swarm.submit(question) instanceof Response.Conflict && !end.isOver()) {
+        while (swarm.submit(command) instanceof Response.Conflict && !end.isOver()) {
             Thread.sleep(POLL_INTERVAL);
         }
     }

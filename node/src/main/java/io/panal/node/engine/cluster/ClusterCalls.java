@@ -36,10 +36,10 @@ import java.util.stream.Stream;
 
 /// Passes requests about the cluster to [ClusterApi], and its commands to the leader.
 public final class ClusterCalls {
-    private static final String DIGITS = "0123456789abcdefghijklmnopqrstuvwxyz";
-    private static final int NAME_LENGTH = 25;
+    private static final String ID_ALPHABET = "0123456789abcdefghijklmnopqrstuvwxyz";
+    private static final int ID_LENGTH = 25;
     /// Each takes milliseconds, and a service may publish thousands.
-    private static final int PORTS_CHECKED = 10;
+    private static final int CHECKED_PORTS_MAX = 10;
 
     private final Swarm swarm;
     private final SecureRandom random = new SecureRandom();
@@ -59,9 +59,9 @@ public final class ClusterCalls {
     }
 
     private String randomId() {
-        var name = new StringBuilder(NAME_LENGTH);
-        for (int i = 0; i < NAME_LENGTH; i++) {
-            name.append(DIGITS.charAt(random.nextInt(DIGITS.length())));
+        var name = new StringBuilder(ID_LENGTH);
+        for (int i = 0; i < ID_LENGTH; i++) {
+            name.append(ID_ALPHABET.charAt(random.nextInt(ID_ALPHABET.length())));
         }
         return name.toString();
     }
@@ -129,20 +129,20 @@ public final class ClusterCalls {
     }
 
     private void respondFromNewestState(Call call, ApiRequest request) throws IOException {
-        SwarmStanding asked = swarm.standing();
-        boolean isManager = asked instanceof SwarmStanding.Manager;
+        SwarmStanding initialStanding = swarm.standing();
+        boolean isManager = initialStanding instanceof SwarmStanding.Manager;
         Optional<View> confirmed = Caller.current().view();
         View view = confirmed.isPresent() ? confirmed.get() : isManager ? swarm.view() : View.EMPTY;
         // Read the standing again: reading the view may have waited for a leader, which a manager that was just
         // unlocked does not know earlier.
-        SwarmStanding standing = isManager ? swarm.standing() : asked;
+        SwarmStanding standing = isManager ? swarm.standing() : initialStanding;
         // A node that is no manager refuses the request whatever its body says.
         ApiRequest completed = isManager ? services.completeSpec(request, view) : request;
         MovedTags.PinResult followed =
                 tags.pinIfNeeded(completed, call.exchange().header("User-Agent").orElse(""), view);
         switch (userWork.run(() ->
                 api.handle(followed.request(), view, standing, Caller.current().visibility()))) {
-            case ApiResult.HttpResult answered -> JsonBodies.respond(call, answered);
+            case ApiResult.HttpResult result -> JsonBodies.respond(call, result);
             case ApiResult.StreamedList listed ->
                 JsonBodies.respondArray(call, userWork.iterate(listed.elements().iterator()));
             case ApiResult.Costly(var response) ->
@@ -159,14 +159,14 @@ public final class ClusterCalls {
         }
     }
 
-    private Response submit(Command asked, View view) throws IOException {
+    private Response submit(Command originalCommand, View view) throws IOException {
         Caller caller = Caller.current();
         Optional<Response> tooLarge =
-                caller.nonAdminUser().flatMap(user -> userWork.run(() -> CommandSize.validate(asked, user, view)));
+                caller.nonAdminUser().flatMap(user -> userWork.run(() -> CommandSize.validate(originalCommand, user, view)));
         if (tooLarge.isPresent()) {
             return tooLarge.get();
         }
-        Command command = digests.addDigest(asked);
+        Command command = digests.addDigest(originalCommand);
         List<PortConfig> ports = List.of();
         if (command instanceof Command.CreateService create) {
             ports = create.spec().ports();
@@ -191,9 +191,9 @@ public final class ClusterCalls {
                 warnings);
     }
 
-    private static Deployment attributeToCaller(Optional<Deployment> given, View view) {
+    private static Deployment attributeToCaller(Optional<Deployment> requestedDeployment, View view) {
         Deployment deployment =
-                given.orElse(Deployment.NONE).withCaller(Caller.current().name());
+                requestedDeployment.orElse(Deployment.NONE).withCaller(Caller.current().name());
         return view.userCa().isEmpty()
                 ? deployment
                 : deployment.withAuthor(new Deployment.Author(
@@ -206,7 +206,7 @@ public final class ClusterCalls {
                 .filter(port -> port.publishMode() == PortConfig.PublishMode.INGRESS
                         && port.publishedPort() != 0
                         && PortConfig.addressIn(port.name()).isEmpty())
-                .limit(PORTS_CHECKED)
+                .limit(CHECKED_PORTS_MAX)
                 .flatMap(port -> PortOwners.HERE
                         .find(port.protocol().word(), port.publishedPort())
                         .filter(owner -> !owner.isSelf())

@@ -24,16 +24,16 @@ public final class InvitationCalls implements AutoCloseable {
     /// Program of the Debian package that packs Panal.
     private static final Path PACKER = Path.of("/usr/lib/panal/pack");
 
-    private static final Path PACKAGES = Path.of("/var/cache/panal/packages");
-    private static final Duration LONGEST_VALIDITY = Duration.ofDays(7);
-    private static final int LAST_PORT = 65_535;
+    private static final Path PACKAGE_CACHE = Path.of("/var/cache/panal/packages");
+    private static final Duration VALIDITY_MAX = Duration.ofDays(7);
+    private static final int PORT_MAX = 65_535;
 
     private final Swarm swarm;
     private final Invitations invitations;
 
     public InvitationCalls(Swarm swarm, NodeListeners firewall) {
         this.swarm = swarm;
-        invitations = new Invitations(PACKER, PACKAGES, this::ticket, firewall);
+        invitations = new Invitations(PACKER, PACKAGE_CACHE, this::ticket, firewall);
     }
 
     public void routes(Router router) {
@@ -44,11 +44,11 @@ public final class InvitationCalls implements AutoCloseable {
         ObjectNode body = JsonBodies.body(call);
         Duration validity = Duration.ofSeconds(body.path("Seconds").asLong(0));
         int port = body.path("Port").asInt(0);
-        if (!validity.isPositive() || validity.compareTo(LONGEST_VALIDITY) > 0) {
+        if (!validity.isPositive() || validity.compareTo(VALIDITY_MAX) > 0) {
             throw new HttpRefusal(
-                    400, "an invitation is open for 1 second to %d hours".formatted(LONGEST_VALIDITY.toHours()));
+                    400, "an invitation is open for 1 second to %d hours".formatted(VALIDITY_MAX.toHours()));
         }
-        if (port < 0 || port > LAST_PORT) {
+        if (port < 0 || port > PORT_MAX) {
             throw new HttpRefusal(400, "there is no port %d".formatted(port));
         }
         NodeRole role = body.path("Manager").asBoolean(false) ? NodeRole.MANAGER : NodeRole.WORKER;

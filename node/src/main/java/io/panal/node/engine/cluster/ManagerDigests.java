@@ -66,16 +66,16 @@ public final class ManagerDigests {
         return spec.taskTemplate().image();
     }
 
-    private String resolveDigest(String image, String login) throws IOException {
+    private String resolveDigest(String image, String registryAuth) throws IOException {
         try {
             Reference name = Reference.parse(image);
             if (name.digest().isPresent()) {
                 return "";
             }
             Optional<String> stored = store.digestOf(name.withDefaultTag());
-            return stored.isPresent() || RegistryAuth.read(login).equals(RegistryCredentials.anonymous())
+            return stored.isPresent() || RegistryAuth.read(registryAuth).equals(RegistryCredentials.anonymous())
                     ? stored.orElse("")
-                    : registries.resolve(name, login).target().digest().toString();
+                    : registries.resolve(name, registryAuth).target().digest().toString();
         } catch (InvalidReferenceException | HttpRefusal _) {
             return "";
         }

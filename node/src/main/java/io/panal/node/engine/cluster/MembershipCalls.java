@@ -26,13 +26,13 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// `/swarm/init`, `join`, `leave` and `unlock`: the requests that change this node's membership, not the swarm.
 public final class MembershipCalls {
-    private static final int DEFAULT_SUBNET = 24;
+    private static final int DEFAULT_SUBNET_PREFIX = 24;
     private static final int VXLAN_PORT = 4789;
     private static final int ADDRESS_BITS = 32;
     private static final Pattern POOL = Pattern.compile("\\d{1,3}(?:\\.\\d{1,3}){3}/(\\d{1,2})");
-    private static final int LEAST_DATA_PATH_PORT = 1024;
-    private static final int LAST_DATA_PATH_PORT = 49_151;
-    private static final Duration LEAST_EXPIRY = Duration.ofHours(1);
+    private static final int DATA_PATH_PORT_MIN = 1024;
+    private static final int DATA_PATH_PORT_MAX = 49_151;
+    private static final Duration CERTIFICATE_EXPIRY_MIN = Duration.ofHours(1);
     private static final List<String> AVAILABILITIES = List.of("", "active", "pause", "drain");
 
     private final Swarm swarm;
@@ -52,8 +52,8 @@ public final class MembershipCalls {
 
     private void init(Call call) throws IOException {
         ObjectNode body = JsonBodies.body(call);
-        int asked = body.path("SubnetSize").asInt(0);
-        int subnet = asked == 0 ? DEFAULT_SUBNET : asked;
+        int requestedPrefix = body.path("SubnetSize").asInt(0);
+        int subnet = requestedPrefix == 0 ? DEFAULT_SUBNET_PREFIX : requestedPrefix;
         var addressing = new Cluster.Addressing(parseAddressPools(body, subnet), subnet, dataPathPort(body));
         boolean isForced = body.path("ForceNewCluster").asBoolean(false);
         Optional<Cluster.Addressing> kept = swarm.localView().flatMap(View::cluster).map(Cluster::addressing);
@@ -66,15 +66,15 @@ public final class MembershipCalls {
         JsonBodies.respondJson(call, 200, swarm.init(new Swarm.Init(addresses(body), addressing, isForced, settings(body))));
     }
 
-    private static boolean changesAddressing(ObjectNode body, Cluster.Addressing asked, Cluster.Addressing current) {
-        return (body.path("DataPathPort").asInt(0) != 0 && asked.dataPathPort() != current.dataPathPort())
+    private static boolean changesAddressing(ObjectNode body, Cluster.Addressing requested, Cluster.Addressing current) {
+        return (body.path("DataPathPort").asInt(0) != 0 && requested.dataPathPort() != current.dataPathPort())
                 || (!body.path("DefaultAddrPool").isEmpty()
-                        && !asked.defaultAddrPool().equals(current.defaultAddrPool()));
+                        && !requested.defaultAddrPool().equals(current.defaultAddrPool()));
     }
 
-    private static List<String> parseAddressPools(ObjectNode body, int subnet) throws HttpRefusal {
-        if (subnet < 0 || subnet > ADDRESS_BITS) {
-            throw new HttpRefusal(400, "subnet size is out of range: %d".formatted(subnet));
+    private static List<String> parseAddressPools(ObjectNode body, int subnetPrefix) throws HttpRefusal {
+        if (subnetPrefix < 0 || subnetPrefix > ADDRESS_BITS) {
+            throw new HttpRefusal(400, "subnet size is out of range: %d".formatted(subnetPrefix));
         }
         List<String> pools = texts(body.path("DefaultAddrPool"));
         for (String pool : pools) {
@@ -82,14 +82,14 @@ public final class MembershipCalls {
             if (!parts.matches() || Integer.parseInt(parts.group(1)) > ADDRESS_BITS) {
                 throw new HttpRefusal(400, "invalid base pool %s: invalid CIDR address: %s".formatted(pool, pool));
             }
-            if (Integer.parseInt(parts.group(1)) > subnet) {
+            if (Integer.parseInt(parts.group(1)) > subnetPrefix) {
                 throw new HttpRefusal(
-                        400, "invalid CIDR: \"%s\". Subnet size is too small for pool: %d".formatted(pool, subnet));
+                        400, "invalid CIDR: \"%s\". Subnet size is too small for pool: %d".formatted(pool, subnetPrefix));
             }
         }
         // If a client sends neither, dockerd's defaults apply; `docker swarm init` sends only the size.
-        boolean isUnsaid = pools.isEmpty() && body.path("SubnetSize").asInt(0) == 0;
-        return isUnsaid ? List.of(Cluster.Addressing.DEFAULT_POOL) : pools;
+        boolean usesDefaults = pools.isEmpty() && body.path("SubnetSize").asInt(0) == 0;
+        return usesDefaults ? List.of(Cluster.Addressing.DEFAULT_POOL) : pools;
     }
 
     static Swarm.Addresses addresses(ObjectNode body) {
@@ -97,15 +97,15 @@ public final class MembershipCalls {
     }
 
     private static InitSettings settings(ObjectNode body) throws HttpRefusal {
-        ObjectNode asked = FieldNames.normalize(
+        ObjectNode specJson = FieldNames.normalize(
                 body.path("Spec") instanceof ObjectNode spec ? spec : JsonBodies.object(), Cluster.ClusterSpec.class);
         if (body.path("AutoLockManagers").asBoolean(false)) {
-            asked.putObject("EncryptionConfig").put("AutoLockManagers", true);
+            specJson.putObject("EncryptionConfig").put("AutoLockManagers", true);
         }
         try {
             var availability = Node.Availability.of(availability(body));
             var settings = new InitSettings(
-                    asked.toString(),
+                    specJson.toString(),
                     text(body, "Availability").isEmpty() ? Optional.empty() : Optional.of(availability));
             check(settings.applyTo(Cluster.ClusterSpec.DEFAULT));
             return settings;
@@ -121,7 +121,7 @@ public final class MembershipCalls {
         }
         if (spec.caConfig()
                 .nodeCertExpiry()
-                .filter(expiry -> expiry.compareTo(LEAST_EXPIRY) < 0)
+                .filter(expiry -> expiry.compareTo(CERTIFICATE_EXPIRY_MIN) < 0)
                 .isPresent()) {
             throw new HttpRefusal(
                     400, "rpc error: code = InvalidArgument desc = minimum certificate expiry time is: 1h0m0s");
@@ -130,11 +130,11 @@ public final class MembershipCalls {
 
     private static int dataPathPort(ObjectNode body) throws HttpRefusal {
         int port = body.path("DataPathPort").asInt(0);
-        if (port != 0 && (port < LEAST_DATA_PATH_PORT || port > LAST_DATA_PATH_PORT)) {
+        if (port != 0 && (port < DATA_PATH_PORT_MIN || port > DATA_PATH_PORT_MAX)) {
             throw new HttpRefusal(
                     400,
                     "Datapath port number is not in valid range (%d-%d) : %d"
-                            .formatted(LEAST_DATA_PATH_PORT, LAST_DATA_PATH_PORT, port));
+                            .formatted(DATA_PATH_PORT_MIN, DATA_PATH_PORT_MAX, port));
         }
         return port == 0 ? VXLAN_PORT : port;
     }

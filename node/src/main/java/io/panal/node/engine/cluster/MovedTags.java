@@ -26,9 +26,9 @@ import tools.jackson.databind.node.ObjectNode;
 /// That client sends the same request with and without `--no-resolve-image`. So the service decides: one with a
 /// digest gets the new digest, and one without stays without.
 public final class MovedTags {
-    private static final String CLIENT = "Docker-Client/29.";
-    private static final Pattern UPDATE = Pattern.compile("/services/([^/]+)/update");
-    private static final String STACK_IMAGE = "com.docker.stack.image";
+    private static final String AFFECTED_USER_AGENT = "Docker-Client/29.";
+    private static final Pattern SERVICE_UPDATE_PATH = Pattern.compile("/services/([^/]+)/update");
+    private static final String STACK_IMAGE_LABEL = "com.docker.stack.image";
 
     private final Digests digests;
 
@@ -49,10 +49,10 @@ public final class MovedTags {
 
     /// Leaves all other requests unchanged, including invalid ones.
     ///
-    /// @param client the header `User-Agent`
-    PinResult pinIfNeeded(ApiRequest request, String client, View view) throws IOException {
+    /// @param userAgent the header `User-Agent`
+    PinResult pinIfNeeded(ApiRequest request, String userAgent, View view) throws IOException {
         var unchanged = new PinResult(request, List.of());
-        Optional<Service> service = client.startsWith(CLIENT) ? findUpdatedService(request, view) : Optional.empty();
+        Optional<Service> service = userAgent.startsWith(AFFECTED_USER_AGENT) ? findUpdatedService(request, view) : Optional.empty();
         if (service.isEmpty()) {
             return unchanged;
         }
@@ -69,7 +69,7 @@ public final class MovedTags {
     }
 
     private static Optional<Service> findUpdatedService(ApiRequest request, View view) {
-        Matcher update = UPDATE.matcher(request.path());
+        Matcher update = SERVICE_UPDATE_PATH.matcher(request.path());
         boolean isUpdate = request.method().equals("POST")
                 && update.matches()
                 && !request.query().text("rollback").equals("previous");
@@ -104,9 +104,9 @@ public final class MovedTags {
     /// `docker stack deploy` changes this label with the image, and still asks for digests if its user wants them.
     private static boolean isStackDeploy(JsonNode spec, Service service) {
         return !spec.path("Labels")
-                .path(STACK_IMAGE)
+                .path(STACK_IMAGE_LABEL)
                 .asString("")
-                .equals(service.spec().labels().getOrDefault(STACK_IMAGE, ""));
+                .equals(service.spec().labels().getOrDefault(STACK_IMAGE_LABEL, ""));
     }
 
     /// Replaces the former image's platforms, as other clients do.

@@ -35,11 +35,11 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
     }
 
     private void list(Call call) throws IOException, InterruptedException {
-        String asked = call.query().first("requests").orElse("0");
-        if (!asked.matches("[0-9]{1,4}") || Integer.parseInt(asked) > NodeProxies.REQUESTS_MAX) {
+        String requestedLines = call.query().first("requests").orElse("0");
+        if (!requestedLines.matches("[0-9]{1,4}") || Integer.parseInt(requestedLines) > NodeProxies.REQUESTS_MAX) {
             throw new HttpRefusal(400, "ask for 0 to %d requests".formatted(NodeProxies.REQUESTS_MAX));
         }
-        if (!asked.equals("0") && Caller.current().nonAdminUser().isPresent()) {
+        if (!requestedLines.equals("0") && Caller.current().nonAdminUser().isPresent()) {
             throw new HttpRefusal(
                     403, "the access log has the requests of all stacks: only an administrator may read it");
         }
@@ -48,15 +48,15 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
         List<Node> nodes = view.nodes().all().stream()
                 .filter(node -> node.status().state() == Node.State.READY)
                 .toList();
-        int each = Math.min(Integer.parseInt(asked), REQUESTS_MAX / Math.max(1, nodes.size()));
+        int linesPerNode = Math.min(Integer.parseInt(requestedLines), REQUESTS_MAX / Math.max(1, nodes.size()));
         List<Future<NodeProxies.Report>> reports =
-                ParallelQueries.queryAll(nodes, node -> () -> proxies.fetchReport(node.id(), each), TIMEOUT);
-        List<NodeProxyStatus> shown = new ArrayList<>();
+                ParallelQueries.queryAll(nodes, node -> () -> proxies.fetchReport(node.id(), linesPerNode), TIMEOUT);
+        List<NodeProxyStatus> statuses = new ArrayList<>();
         for (int at = 0; at < nodes.size(); at++) {
             NodeProxies.Report report = reports.get(at).state() == Future.State.SUCCESS
                     ? reports.get(at).resultNow()
                     : new NodeProxies.Report("its daemon does not respond", List.of(), List.of());
-            shown.add(new NodeProxyStatus(
+            statuses.add(new NodeProxyStatus(
                     nodes.get(at).hostname(),
                     report.problem().isEmpty()
                             ? cutOff.getOrDefault(nodes.get(at).id().value(), "")
@@ -64,6 +64,6 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
                     report.closedPorts(),
                     report.requests()));
         }
-        JsonBodies.respondJson(call, 200, shown);
+        JsonBodies.respondJson(call, 200, statuses);
     }
 }

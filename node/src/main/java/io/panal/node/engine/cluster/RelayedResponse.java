@@ -21,19 +21,19 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// @param action the last segment of the request's path
 record RelayedResponse(ParsedResponse response, String action) {
-    private static final Set<Integer> REFUSALS = Set.of(400, 403, 404, 409, 413, 500, 501, 503);
-    private static final String STAT = "X-Docker-Container-Path-Stat";
-    private static final int JSON_BYTES = 4 << 20;
-    private static final int HEADER_BYTES = 8;
-    private static final int LENGTH_AT = 4;
+    private static final Set<Integer> ERROR_STATUSES = Set.of(400, 403, 404, 409, 413, 500, 501, 503);
+    private static final String PATH_STAT_HEADER = "X-Docker-Container-Path-Stat";
+    private static final int JSON_BYTES_MAX = 4 << 20;
+    private static final int FRAME_HEADER_BYTES = 8;
+    private static final int FRAME_LENGTH_OFFSET = 4;
     /// A node's frames have at most 64 KiB; clients allocate what a frame announces.
-    private static final int MOST_FRAME_BYTES = 1 << 20;
+    private static final int FRAME_BYTES_MAX = 1 << 20;
 
     /// @throws HttpRefusal with the node's reason, if it has refused the request
     /// @throws IOException if the request allows no such answer
     void validate() throws IOException {
         int status = response.status();
-        if (REFUSALS.contains(status)) {
+        if (ERROR_STATUSES.contains(status)) {
             byte[] body = body();
             String reason = body.length == 0 ? "" : parseJson(body).path("message").asString("");
             throw new HttpRefusal(status, Printable.lines("%.4096s".formatted(reason)));
@@ -47,7 +47,7 @@ record RelayedResponse(ParsedResponse response, String action) {
             default -> Set.of(Exchange.JSON);
         };
         boolean isKnown = status == (action.equals("exec") ? 201 : 200) || (status == 101 && isDuplex());
-        if (!isKnown || !types.contains(contentType()) || !response.header(STAT).matches("[A-Za-z0-9+/=]*")) {
+        if (!isKnown || !types.contains(contentType()) || !response.header(PATH_STAT_HEADER).matches("[A-Za-z0-9+/=]*")) {
             throw new IOException("its response with status %d does not fit the request".formatted(status));
         }
     }
@@ -63,11 +63,11 @@ record RelayedResponse(ParsedResponse response, String action) {
 
     /// Reads an answer that names an object. Clients use that id in their next requests to this manager.
     ///
-    /// @param id the pattern that the id must match
-    ObjectNode readObjectWithId(String id) throws IOException {
+    /// @param idPattern the pattern that the id must match
+    ObjectNode readObjectWithId(String idPattern) throws IOException {
         ObjectNode object = parseJson(body());
         // Go ignores the case of names.
-        if (!object.path("Id").asString("").matches(id)
+        if (!object.path("Id").asString("").matches(idPattern)
                 || object.propertyNames().stream()
                                 .filter("Id"::equalsIgnoreCase)
                                 .count()
@@ -78,9 +78,9 @@ record RelayedResponse(ParsedResponse response, String action) {
     }
 
     private byte[] body() throws IOException {
-        byte[] body = response.readNBytes(JSON_BYTES + 1);
-        if (body.length > JSON_BYTES) {
-            throw new IOException("its response is longer than %d MiB".formatted(JSON_BYTES >> 20));
+        byte[] body = response.readNBytes(JSON_BYTES_MAX + 1);
+        if (body.length > JSON_BYTES_MAX) {
+            throw new IOException("its response is longer than %d MiB".formatted(JSON_BYTES_MAX >> 20));
         }
         return body;
     }
@@ -95,8 +95,8 @@ record RelayedResponse(ParsedResponse response, String action) {
 
     /// Answers a client whose connection is not upgraded.
     void forwardTo(Exchange client) throws IOException {
-        if (action.equals("archive") && !response.header(STAT).isEmpty()) {
-            client.responseHeader(STAT, response.header(STAT));
+        if (action.equals("archive") && !response.header(PATH_STAT_HEADER).isEmpty()) {
+            client.responseHeader(PATH_STAT_HEADER, response.header(PATH_STAT_HEADER));
         }
         if (contentType().isEmpty()) {
             client.respondEmpty(200);
@@ -118,23 +118,23 @@ record RelayedResponse(ParsedResponse response, String action) {
         }
     }
 
-    private boolean copyChunk(byte[] piece, OutputStream client) throws IOException {
-        int count = response.read(piece);
-        client.write(piece, 0, Math.max(count, 0));
+    private boolean copyChunk(byte[] buffer, OutputStream client) throws IOException {
+        int count = response.read(buffer);
+        client.write(buffer, 0, Math.max(count, 0));
         return count >= 0;
     }
 
     private static boolean copyFrame(InputStream node, OutputStream client) throws IOException {
-        byte[] header = node.readNBytes(HEADER_BYTES);
+        byte[] header = node.readNBytes(FRAME_HEADER_BYTES);
         if (header.length == 0) {
             return false;
         }
-        int length = header.length < HEADER_BYTES ? 1 : ByteBuffer.wrap(header).getInt(LENGTH_AT);
-        if (length < 0 || length > MOST_FRAME_BYTES) {
+        int length = header.length < FRAME_HEADER_BYTES ? 1 : ByteBuffer.wrap(header).getInt(FRAME_LENGTH_OFFSET);
+        if (length < 0 || length > FRAME_BYTES_MAX) {
             throw new IOException("it sent a frame of %s bytes".formatted(Integer.toUnsignedString(length)));
         }
-        byte[] frame = Arrays.copyOf(header, HEADER_BYTES + length);
-        if (node.readNBytes(frame, HEADER_BYTES, length) < length) {
+        byte[] frame = Arrays.copyOf(header, FRAME_HEADER_BYTES + length);
+        if (node.readNBytes(frame, FRAME_HEADER_BYTES, length) < length) {
             throw new EOFException("its response ended within a frame");
         }
         client.write(frame);

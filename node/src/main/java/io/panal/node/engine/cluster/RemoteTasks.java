@@ -46,20 +46,20 @@ public final class RemoteTasks {
     private static final System.Logger LOG = System.getLogger(RemoteTasks.class.getName());
 
     /// Marks a request that needs the role deploy, from a user who is no administrator.
-    private static final String OF_DEPLOYER = Caller.DEPLOYER_HEADER;
+    private static final String DEPLOYER_HEADER = Caller.DEPLOYER_HEADER;
 
-    private static final int COMMANDS_KEPT = 1000;
-    private static final int PIECE_BYTES = 32 << 10;
+    private static final int EXEC_INSTANCES_MAX = 1000;
+    private static final int CHUNK_BYTES = 32 << 10;
 
     private final ContainerLookup containers;
     private final Swarm swarm;
     private final NodeEngines engines;
-    private final Map<Id<Node>, ReentrantLock> turns = new ConcurrentHashMap<>();
+    private final Map<Id<Node>, ReentrantLock> parseLocks = new ConcurrentHashMap<>();
     /// The commands that were created through this manager.
-    private final Map<String, RemoteExec> commands = new LinkedHashMap<>() {
+    private final Map<String, RemoteExec> execInstances = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, RemoteExec> eldest) {
-            return size() > COMMANDS_KEPT;
+            return size() > EXEC_INSTANCES_MAX;
         }
     };
 
@@ -86,7 +86,7 @@ public final class RemoteTasks {
 
     /// The manager has judged the spec, but only this node knows the options of a volume that was made beforehand.
     public void requireOpenToCaller(Call call) throws IOException {
-        if (call.exchange().header(OF_DEPLOYER).isEmpty() || !call.names().containsKey("name")) {
+        if (call.exchange().header(DEPLOYER_HEADER).isEmpty() || !call.names().containsKey("name")) {
             return;
         }
         Optional<String> volume = Volumes.firstWithOptions(containers.require(call.name("name")));
@@ -154,17 +154,17 @@ public final class RemoteTasks {
     private ByteStream connect(Id<Node> node, boolean isInspection) throws IOException, InterruptedException {
         try {
             return engines.connect(node);
-        } catch (IOException silent) {
+        } catch (IOException unreachable) {
             throw new HttpRefusal(
                     isInspection ? 404 : 503,
-                    "the task runs on node %s, which does not respond: %s".formatted(node, silent.getMessage()));
+                    "the task runs on node %s, which does not respond: %s".formatted(node, unreachable.getMessage()));
         }
     }
 
     private Optional<Destination> findExecDestination(Call call) throws HttpRefusal {
         Optional<RemoteExec> known;
-        synchronized (commands) {
-            known = Optional.ofNullable(commands.get(call.name("id")));
+        synchronized (execInstances) {
+            known = Optional.ofNullable(execInstances.get(call.name("id")));
         }
         Optional<User> user = Caller.current().nonAdminUser();
         if (user.isPresent() && !known.flatMap(RemoteExec::creator).equals(user)) {
@@ -218,7 +218,7 @@ public final class RemoteTasks {
         var head = new StringBuilder("%s %s HTTP/1.1\r\nHost: docker\r\n".formatted(exchange.method(), target));
         head.append("%s: %s\r\n".formatted(Caller.HEADER, Caller.current().name()));
         if (Caller.isLimited() && Caller.current().operation().orElseThrow().right() == Access.Right.DEPLOY) {
-            head.append(OF_DEPLOYER + ": true\r\n");
+            head.append(DEPLOYER_HEADER + ": true\r\n");
         }
         exchange.header("Content-Type").ifPresent(type -> head.append("Content-Type: %s\r\n".formatted(type)));
         exchange.header("Upgrade").ifPresent(protocol -> head.append("Upgrade: %s\r\n".formatted(protocol)));
@@ -227,7 +227,7 @@ public final class RemoteTasks {
         stream.send(ascii(head.toString()));
         if (hasBody) {
 
-            for (byte[] piece = body.readNBytes(PIECE_BYTES); piece.length > 0; piece = body.readNBytes(PIECE_BYTES)) {
+            for (byte[] piece = body.readNBytes(CHUNK_BYTES); piece.length > 0; piece = body.readNBytes(CHUNK_BYTES)) {
                 // One message for each chunk, because each message on a link has its own cost.
                 var chunk = new ByteArrayOutputStream();
                 chunk.writeBytes(ascii(Integer.toHexString(piece.length) + "\r\n"));
@@ -243,14 +243,14 @@ public final class RemoteTasks {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    private void relayResponse(Call call, ByteStream stream, Destination there) throws IOException {
+    private void relayResponse(Call call, ByteStream stream, Destination destination) throws IOException {
         Exchange exchange = call.exchange();
         String action = call.path().substring(call.path().lastIndexOf('/') + 1);
         try (var response = new ParsedResponse(() -> receive(stream), exchange.method())) {
             var relayed = new RelayedResponse(response, action);
-            Optional<byte[]> json = validateResponse(relayed, there);
+            Optional<byte[]> json = validateResponse(relayed, destination);
             if (relayed.isDuplex()) {
-                relayStreams(call, relayed, stream, there.node());
+                relayStreams(call, relayed, stream, destination.node());
             } else if (json.isPresent()) {
                 exchange.respondJson(response.status(), json.get());
             } else {
@@ -260,17 +260,17 @@ public final class RemoteTasks {
         } catch (HttpRefusal | ClientGoneException | InterruptedIOException passed) {
             throw passed;
         } catch (IOException broken) {
-            throw new HttpRefusal(503, recordBrokenConnection(call, there.node(), broken));
+            throw new HttpRefusal(503, recordBrokenConnection(call, destination.node(), broken));
         }
     }
 
     /// Checks one answer of a node at a time, because parsing takes many times its size.
     ///
     /// @return the body for the client, if the answer names an object
-    private Optional<byte[]> validateResponse(RelayedResponse response, Destination there) throws IOException {
-        ReentrantLock turn = turns.computeIfAbsent(there.node(), _ -> new ReentrantLock());
+    private Optional<byte[]> validateResponse(RelayedResponse response, Destination destination) throws IOException {
+        ReentrantLock lock = parseLocks.computeIfAbsent(destination.node(), _ -> new ReentrantLock());
         try {
-            turn.lockInterruptibly();
+            lock.lockInterruptibly();
         } catch (InterruptedException _) {
             throw Interrupts.failure("context canceled");
         }
@@ -278,14 +278,14 @@ public final class RemoteTasks {
             response.validate();
             if (response.action().equals("exec")) {
                 String id = response.readObjectWithId("[0-9a-f]{64}").path("Id").asString();
-                registerExec(id, there.node());
+                registerExec(id, destination.node());
                 return Optional.of(ascii("{\"Id\":\"%s\"}\n".formatted(id)));
             }
-            return response.action().equals("json") && !there.container().isEmpty()
-                    ? Optional.of((response.readObjectWithId(there.container()) + "\n").getBytes(StandardCharsets.UTF_8))
+            return response.action().equals("json") && !destination.container().isEmpty()
+                    ? Optional.of((response.readObjectWithId(destination.container()) + "\n").getBytes(StandardCharsets.UTF_8))
                     : Optional.empty();
         } finally {
-            turn.unlock();
+            lock.unlock();
         }
     }
 
@@ -340,8 +340,8 @@ public final class RemoteTasks {
                 .formatted(node, broken.getMessage());
         LOG.log(Level.INFO, () -> "relayed request broke request=\"%s\" reason=%s".formatted(call.exchange(), reason));
         if (call.path().endsWith("/start")) {
-            synchronized (commands) {
-                commands.put(call.name("id"), new RemoteExec(node, Caller.current().nonAdminUser(), Optional.of(reason)));
+            synchronized (execInstances) {
+                execInstances.put(call.name("id"), new RemoteExec(node, Caller.current().nonAdminUser(), Optional.of(reason)));
             }
         }
         return reason;
@@ -349,8 +349,8 @@ public final class RemoteTasks {
 
     /// A node that could name another node's command would get that command's input.
     private void registerExec(String id, Id<Node> node) throws IOException {
-        synchronized (commands) {
-            if (commands.putIfAbsent(id, new RemoteExec(node, Caller.current().nonAdminUser(), Optional.empty())) != null) {
+        synchronized (execInstances) {
+            if (execInstances.putIfAbsent(id, new RemoteExec(node, Caller.current().nonAdminUser(), Optional.empty())) != null) {
                 throw new IOException("it named a command that exists already");
             }
         }
@@ -361,7 +361,7 @@ public final class RemoteTasks {
     /// Without an upgrade, that may be its next request to this manager, perhaps with a secret.
     private static void sendInput(InputStream input, ByteStream stream, boolean isUpgrade) {
         try {
-            byte[] piece = new byte[PIECE_BYTES];
+            byte[] piece = new byte[CHUNK_BYTES];
             for (int read = input.read(piece); read >= 0; read = input.read(piece)) {
                 if (!isUpgrade) {
                     stream.abort("a connection to another node serves only one request");

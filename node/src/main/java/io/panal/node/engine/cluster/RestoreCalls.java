@@ -36,9 +36,9 @@ import tools.jackson.databind.node.ObjectNode;
 /// the `ID` of their transfer.
 public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
     /// A node sets the volumes of one transfer aside one after the other.
-    private static final Duration SAME_MOMENT = Duration.ofMinutes(1);
+    private static final Duration SAME_TRANSFER_TOLERANCE = Duration.ofMinutes(1);
 
-    private static final int NODES_AT_ONCE = 32;
+    private static final int CONCURRENT_NODE_QUERIES_MAX = 32;
 
     public void routes(Router router) {
         router.on("GET", "/panal/volumes/{name}/snapshots", call -> BackupCalls.respond(call, () -> listSnapshots(call)))
@@ -141,7 +141,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         ArrayNode silent = response.putArray("Silent");
         view.nodes().all().stream()
                 .sorted(Comparator.comparing(Node::hostname))
-                .gather(Gatherers.mapConcurrent(NODES_AT_ONCE, node -> Map.entry(node, copiesOn(node, name))))
+                .gather(Gatherers.mapConcurrent(CONCURRENT_NODE_QUERIES_MAX, node -> Map.entry(node, copiesOn(node, name))))
                 .forEach(found -> found.getValue()
                         .ifPresentOrElse(
                                 copies -> copies.forEach(copy -> list.add(toJson(copy, found.getKey(), view))),
@@ -205,7 +205,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
             copies.put(
                     other,
                     copiesOn(node, other).orElse(List.of()).stream()
-                            .filter(copy -> distance.apply(copy).compareTo(SAME_MOMENT) < 0)
+                            .filter(copy -> distance.apply(copy).compareTo(SAME_TRANSFER_TOLERANCE) < 0)
                             .min(Comparator.comparing(distance))
                             .orElseThrow(() -> new HttpRefusal(
                                     409,

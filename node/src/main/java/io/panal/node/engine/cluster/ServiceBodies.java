@@ -24,7 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Completes a service's spec with what only this host knows, before a manager reads it.
 final class ServiceBodies {
-    private static final String PATH = "/services/";
+    private static final String SERVICES_PATH = "/services/";
 
     private final RandomGenerator random;
     private final LocalNetworks local;
@@ -51,8 +51,8 @@ final class ServiceBodies {
 
     private static boolean hasSpec(ApiRequest request) {
         return request.method().equals("POST")
-                && request.path().startsWith(PATH)
-                && (request.path().equals(PATH + "create") || request.path().endsWith("/update"));
+                && request.path().startsWith(SERVICES_PATH)
+                && (request.path().equals(SERVICES_PATH + "create") || request.path().endsWith("/update"));
     }
 
     /// Leaves other requests, and bodies that are not JSON, unchanged.
@@ -60,7 +60,7 @@ final class ServiceBodies {
         if (!hasSpec(request)) {
             return request;
         }
-        boolean creates = request.path().equals(PATH + "create");
+        boolean creates = request.path().equals(SERVICES_PATH + "create");
         try {
             JsonNode tree = Codec.JSON.parse(request.body().getBytes(StandardCharsets.UTF_8));
             if (!(tree instanceof ObjectNode spec)) {
@@ -95,9 +95,9 @@ final class ServiceBodies {
 
     /// Whether the leader has refused the name that [#completeSpec] chose, because another request took it
     /// meanwhile. Nothing was created then, so the request can be completed and sent again.
-    static boolean isGeneratedNameTaken(ApiRequest asked, ApiRequest completed, Response response) {
+    static boolean isGeneratedNameTaken(ApiRequest original, ApiRequest completed, Response response) {
         return response instanceof Response.NameTaken
-                && name(asked).isEmpty()
+                && name(original).isEmpty()
                 && !name(completed).isEmpty();
     }
 

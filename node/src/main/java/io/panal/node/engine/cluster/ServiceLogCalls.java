@@ -47,9 +47,9 @@ import java.util.function.Function;
 /// `/services/X/logs` and `/tasks/X/logs`: the logs of many tasks in one stream.
 public final class ServiceLogCalls {
     private static final Logger LOG = System.getLogger(ServiceLogCalls.class.getName());
-    private static final String INCOMPLETE =
+    private static final String INCOMPLETE_LOGS_MESSAGE =
             "Error grabbing logs: rpc error: code = Unknown desc = warning: incomplete log stream. some logs could not be retrieved for the following reasons: ";
-    private static final String UNAVAILABLE = "node %s is not available";
+    private static final String NODE_UNAVAILABLE_MESSAGE = "node %s is not available";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final Swarm swarm;
@@ -80,7 +80,7 @@ public final class ServiceLogCalls {
         View view = swarm.localView().orElse(View.EMPTY);
         return logs.keptLogSearch()
                 .flatMap(search -> search.holders().findServedTask(call.name("id"), view))
-                .filter(shown -> shown.task().isVisible(Caller.current().nonAdminUser(), view));
+                .filter(removedTask -> removedTask.task().isVisible(Caller.current().nonAdminUser(), view));
     }
 
     private LogSearch requireLogSearch() throws HttpRefusal {
@@ -165,7 +165,7 @@ public final class ServiceLogCalls {
             var output = new LogSearch.Output(
                     Caller.current().nonAdminUser(),
                     origin -> frames.logReceiver(options, origin),
-                    node -> missing.put(node.value(), UNAVAILABLE.formatted(node)));
+                    node -> missing.put(node.value(), NODE_UNAVAILABLE_MESSAGE.formatted(node)));
             requireLogSearch().read(requested.holders(), options.query(), view, output, readers);
             do {
                 for (Task task : requested.tasks().apply(view)) {
@@ -183,7 +183,7 @@ public final class ServiceLogCalls {
                 LOG.log(Level.DEBUG, "logs are still being read");
             }
             if (!missing.isEmpty()) {
-                frames.fail(INCOMPLETE + String.join(", ", missing.values()));
+                frames.fail(INCOMPLETE_LOGS_MESSAGE + String.join(", ", missing.values()));
             }
         } finally {
             readers.shutdownNow();
@@ -220,7 +220,7 @@ public final class ServiceLogCalls {
             String node = String.valueOf(task.nodeId().orElseThrow());
             String reason = failure instanceof MemoryExhaustedException
                     ? String.valueOf(failure.getMessage())
-                    : UNAVAILABLE.formatted(node);
+                    : NODE_UNAVAILABLE_MESSAGE.formatted(node);
             if (missing.put(node, reason) == null && options.query().follow()) {
                 var line = StandardCharsets.UTF_8.encode(reason + "\n");
                 sendToStderr(frames, options.formatLine(Instant.now(), LogPlan.details(attributes), line));

@@ -38,46 +38,46 @@ import java.util.concurrent.locks.ReentrantLock;
 final class StateBackups implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(StateBackups.class.getName());
     /// The labels, by the parameters of a request.
-    private static final Map<String, String> SETTINGS = Map.of(
+    private static final Map<String, String> LABEL_BY_PARAMETER = Map.of(
             "to", Label.BACKUP_TO.key(),
             "schedule", Label.BACKUP_SCHEDULE.key(),
             "timezone", Label.BACKUP_TIMEZONE.key(),
             "keep", Label.BACKUP_KEEP.key());
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(20);
-    private static final int ATTEMPTS = 3;
+    private static final int CLUSTER_UPDATE_ATTEMPTS = 3;
 
     private final Swarm swarm;
     private final Restic.Setup setup;
     private final BuiltImages images;
 
     /// Two restics must not work on one repository.
-    private final ReentrantLock saving = new ReentrantLock();
+    private final ReentrantLock backupLock = new ReentrantLock();
 
-    private final Thread schedule = LastingThreads.virtual("swarm-backups").unstarted(this::runSchedule);
+    private final Thread scheduleThread = LastingThreads.virtual("swarm-backups").unstarted(this::runSchedule);
 
     StateBackups(Swarm swarm, Restic.Setup setup, BuiltImages images) {
         this.images = images;
         this.swarm = swarm;
         this.setup = setup;
-        schedule.start();
+        scheduleThread.start();
     }
 
-    /// @param asked settings that replace the swarm's. They are stored if they contain a schedule, which may be
-    ///   empty
-    BackupResult backUp(Map<String, String> asked) throws IOException, InterruptedException {
+    /// @param overrides settings that replace the swarm's. They are stored if they contain a schedule, which may
+    /// be empty
+    BackupResult backUp(Map<String, String> overrides) throws IOException, InterruptedException {
         Instant began = Instant.now();
         View view = swarm.view();
         Map<String, String> labels = backupLabels(view);
-        if (asked.containsKey("to") && !asked.get("to").equals(labels.get(Label.BACKUP_TO.key()))) {
+        if (overrides.containsKey("to") && !overrides.get("to").equals(labels.get(Label.BACKUP_TO.key()))) {
             // The rules of one repository must delete nothing in another.
             labels.clear();
         }
-        SETTINGS.forEach((parameter, label) ->
-                Optional.ofNullable(asked.get(parameter)).ifPresent(text -> labels.put(label, text)));
+        LABEL_BY_PARAMETER.forEach((parameter, label) ->
+                Optional.ofNullable(overrides.get(parameter)).ifPresent(text -> labels.put(label, text)));
         BackupResult saved = save(view, parseSettings(labels));
-        if (asked.containsKey("schedule") || labels.equals(backupLabels(view))) {
-            SETTINGS.values().forEach(key -> labels.putIfAbsent(key, ""));
+        if (overrides.containsKey("schedule") || labels.equals(backupLabels(view))) {
+            LABEL_BY_PARAMETER.values().forEach(key -> labels.putIfAbsent(key, ""));
             recordAttempt(labels, new Attempt(began, "", saved.notice()));
         }
         return saved;
@@ -86,7 +86,7 @@ final class StateBackups implements AutoCloseable {
     private static Map<String, String> backupLabels(View view) {
         Map<String, String> labels = new TreeMap<>();
         view.cluster().ifPresent(cluster -> labels.putAll(cluster.spec().labels()));
-        labels.keySet().retainAll(SETTINGS.values());
+        labels.keySet().retainAll(LABEL_BY_PARAMETER.values());
         return labels;
     }
 
@@ -105,7 +105,7 @@ final class StateBackups implements AutoCloseable {
         Secret secret = view.repositoryNamed(settings.repository(), Map.of())
                 .orElseThrow(() -> new HttpRefusal(404, BackupRuns.missingRepositoryMessage(settings.repository())));
         var repository = new SwarmBackups(Repository.of(secret), setup);
-        try (var _ = HeldLock.lockInterruptibly(saving)) {
+        try (var _ = HeldLock.lockInterruptibly(backupLock)) {
             List<String> lacking = new ArrayList<>();
             List<SwarmBackups.Image> found = images.collect(view, lacking::add);
             // An older snapshot may have the last copy of an image that is lacking.
@@ -128,7 +128,7 @@ final class StateBackups implements AutoCloseable {
     /// Stores the end of a backup together with labels; an empty value removes one.
     private void recordAttempt(Map<String, String> changes, Attempt backup) throws IOException {
         var nothing = new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty());
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        for (int attempt = 0; attempt < CLUSTER_UPDATE_ATTEMPTS; attempt++) {
             Cluster cluster = swarm.view().cluster().orElseThrow();
             Map<String, String> labels = new TreeMap<>(cluster.spec().labels());
             labels.putAll(changes);
@@ -178,6 +178,6 @@ final class StateBackups implements AutoCloseable {
 
     @Override
     public void close() {
-        schedule.interrupt();
+        scheduleThread.interrupt();
     }
 }

@@ -12,23 +12,23 @@ import java.util.regex.Pattern;
 /// Finds out which requests belong to one `docker stack deploy`. That client (20.10 to 29) lists the stack's
 /// services, and then writes each one of the file, all on one connection.
 final class StockDeployments {
-    private static final String STACK = "com.docker.stack.namespace";
-    private static final Pattern OF_STACK = Pattern.compile("\"" + Pattern.quote(STACK) + "=([^\"]+)\"");
+    private static final String STACK_LABEL = "com.docker.stack.namespace";
+    private static final Pattern STACK_FILTER = Pattern.compile("\"" + Pattern.quote(STACK_LABEL) + "=([^\"]+)\"");
 
     /// Marks a deployment that has removed a service; `--prune` then lists the services again.
-    private static final String PRUNING = "-";
+    private static final String PRUNING_MARKER = "-";
 
     private StockDeployments() {}
 
     /// Begins a deployment if the request lists the services of a stack. Only `stack rm` lists its secrets too.
-    static void trackListRequest(Call call, Supplier<String> freshName) {
+    static void trackListRequest(Call call, Supplier<String> newId) {
         if (!call.path().equals("/services") && !call.path().equals("/secrets")) {
             return;
         }
-        OF_STACK.matcher(call.query().text("filters")).results().findFirst().ifPresent(stack -> {
+        STACK_FILTER.matcher(call.query().text("filters")).results().findFirst().ifPresent(stack -> {
             String last = call.exchange().connectionAttribute().orElse("");
-            boolean continues = last.startsWith(PRUNING) && last.endsWith(" " + stack.group(1));
-            String run = continues ? last.substring(PRUNING.length()) : freshName.get() + " " + stack.group(1);
+            boolean continues = last.startsWith(PRUNING_MARKER) && last.endsWith(" " + stack.group(1));
+            String run = continues ? last.substring(PRUNING_MARKER.length()) : newId.get() + " " + stack.group(1);
             call.exchange().setConnectionAttribute(call.path().equals("/services") ? run : " ");
         });
     }
@@ -40,7 +40,7 @@ final class StockDeployments {
             ServiceSpec spec = view.services().require(remove.id()).spec();
             Optional<Deployment> run = find(call, spec);
             run.ifPresent(found -> call.exchange()
-                    .setConnectionAttribute(PRUNING + found.id() + " " + spec.labels().get(STACK)));
+                    .setConnectionAttribute(PRUNING_MARKER + found.id() + " " + spec.labels().get(STACK_LABEL)));
             return new Command.RemoveService(remove.id(), run);
         }
         if (command instanceof Command.CreateService create) {
@@ -60,8 +60,8 @@ final class StockDeployments {
         return call.exchange()
                 .connectionAttribute()
                 .map(text -> text.split(" ", 2))
-                .filter(words -> words[1].equals(spec.labels().get(STACK))
+                .filter(words -> words[1].equals(spec.labels().get(STACK_LABEL))
                         && call.query().first("deployment").isEmpty())
-                .map(words -> Deployment.ofId(words[0].replace(PRUNING, "")));
+                .map(words -> Deployment.ofId(words[0].replace(PRUNING_MARKER, "")));
     }
 }

@@ -46,10 +46,10 @@ public final class SwarmRegistryCalls {
         JsonBodies.respondJson(call, 200, response);
     }
 
-    private SwarmRegistry.Status awaitStatus(Optional<String> requested) throws IOException, InterruptedException {
-        Optional<Id<Node>> keeper = requested.filter(id -> !id.isEmpty()).map(Id::new);
+    private SwarmRegistry.Status awaitStatus(Optional<String> expectedKeeper) throws IOException, InterruptedException {
+        Optional<Id<Node>> keeper = expectedKeeper.filter(id -> !id.isEmpty()).map(Id::new);
         SwarmRegistry.Status status = registry.await(
-                now -> now.isKnown() && (requested.isEmpty() || now.keeper().equals(keeper)), TIMEOUT);
+                now -> now.isKnown() && (expectedKeeper.isEmpty() || now.keeper().equals(keeper)), TIMEOUT);
         if (!status.isKnown()) {
             throw new HttpRefusal(
                     503,

@@ -65,7 +65,7 @@ public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader)
         JsonBodies.respondJson(call, 200, Codec.JSON.parse(usage.usageJson(state, subject)));
     }
 
-    private static Optional<String> nonEmptyParameter(Call call, String kind) {
-        return call.query().first(kind).filter(name -> !name.isEmpty());
+    private static Optional<String> nonEmptyParameter(Call call, String parameter) {
+        return call.query().first(parameter).filter(name -> !name.isEmpty());
     }
 }

@@ -36,14 +36,14 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// Accesses files with the container's root as the process's root, so that links cannot lead outside.
 public final class ArchiveCalls {
-    private static final String TAR = "application/x-tar";
-    private static final Map<TarEntry.Kind, Long> KINDS = Map.of(
+    private static final String TAR_MEDIA_TYPE = "application/x-tar";
+    private static final Map<TarEntry.Kind, Long> GO_FILE_TYPE_BITS = Map.of(
             TarEntry.Kind.DIRECTORY, 1L << 31,
             TarEntry.Kind.SYMBOLIC_LINK, 1L << 27,
             TarEntry.Kind.BLOCK_DEVICE, 1L << 26,
             TarEntry.Kind.CHARACTER_DEVICE, (1L << 26) | (1L << 21),
             TarEntry.Kind.PIPE, 1L << 25);
-    private static final String STAT = "X-Docker-Container-Path-Stat";
+    private static final String PATH_STAT_HEADER = "X-Docker-Container-Path-Stat";
 
     private final ContainerServices host;
 
@@ -104,7 +104,7 @@ public final class ArchiveCalls {
 
     /// Returns the bits of Go's `os.FileMode`.
     private static long goFileMode(TarEntry entry) {
-        long kind = KINDS.getOrDefault(entry.kind(), 0L);
+        long kind = GO_FILE_TYPE_BITS.getOrDefault(entry.kind(), 0L);
         long special = ((entry.mode() & 04000) != 0 ? 1L << 23 : 0)
                 | ((entry.mode() & 02000) != 0 ? 1L << 22 : 0)
                 | ((entry.mode() & 01000) != 0 ? 1L << 20 : 0);
@@ -121,7 +121,7 @@ public final class ArchiveCalls {
 
     private void respondWithStat(Call call) throws IOException {
         Container container = host.lookup().require(call.name("name"));
-        call.exchange().responseHeader(STAT, stat(call, container));
+        call.exchange().responseHeader(PATH_STAT_HEADER, stat(call, container));
         JsonBodies.respondEmpty(call, 200);
     }
 
@@ -142,8 +142,8 @@ public final class ArchiveCalls {
         boolean isDot =
                 plain.getFileName() == null && !call.query().text("path").matches("/+");
         String name = content || isDot ? "." : nameOf(plain);
-        call.exchange().responseHeader(STAT, stat);
-        try (OutputStream out = new BufferedOutputStream(call.exchange().stream(200, TAR), 1 << 16)) {
+        call.exchange().responseHeader(PATH_STAT_HEADER, stat);
+        try (OutputStream out = new BufferedOutputStream(call.exchange().stream(200, TAR_MEDIA_TYPE), 1 << 16)) {
             TarWriter tar = new TarWriter(out);
             boolean _ = host.containers().accessFiles(container.id(), () -> {
                 FileArchive.writeWithHardLinks(tar, resolvePath(call), name);
@@ -165,9 +165,9 @@ public final class ArchiveCalls {
     }
 
     private void unpack(Call call, Container container, TarReader tar) throws IOException {
-        FileParameters.Arrival asked = call.read(FileParameters.Arrival.class);
+        FileParameters.Arrival parameters = call.read(FileParameters.Arrival.class);
         Optional<TarEntry.Owner> owner =
-                asked.copyUidGid() ? host.containers().owner(container.id()) : Optional.empty();
+                parameters.copyUidGid() ? host.containers().owner(container.id()) : Optional.empty();
         FileHandle target = host.containers().accessFiles(container.id(), () -> {
             Path directory = FileNames.path(requestedPath(call));
             if (!Files.exists(directory)) {
@@ -177,7 +177,7 @@ public final class ArchiveCalls {
                 throw new HttpRefusal(400, "extraction point is not a directory");
             }
             requireWritable(container, directory.toRealPath());
-            FileArchive.unpack(tar, directory.toRealPath(), !asked.noOverwriteDirNonDir(), owner);
+            FileArchive.unpack(tar, directory.toRealPath(), !parameters.noOverwriteDirNonDir(), owner);
             return FileHandle.of(FileNames.bytes(FileNames.text(directory.toRealPath())));
         });
         // One flush for all files, on a thread that carries no virtual ones.

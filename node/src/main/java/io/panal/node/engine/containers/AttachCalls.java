@@ -51,7 +51,7 @@ public final class AttachCalls {
     }
 
     private void attach(Call call) throws IOException {
-        byte[] asked = DetachKeys.parse(call.query().text("detachKeys"));
+        byte[] detachKeys = DetachKeys.parse(call.query().text("detachKeys"));
         Container container = lookup.require(call.name("name"));
         if (container.state() instanceof ContainerState.Running running && running.paused()) {
             throw new HttpRefusal(
@@ -63,7 +63,7 @@ public final class AttachCalls {
                     "container %s is restarting, wait until the container is running".formatted(call.name("name")));
         }
         boolean terminal = container.plan().process().terminal();
-        byte[] keys = terminal ? asked : new byte[0];
+        byte[] keys = terminal ? detachKeys : new byte[0];
         String media = LogFrames.mediaType(terminal, call.version().isAtLeast(42));
         try (Attachment attachment = containers.attach(container.id());
                 var _ = deliveries.begin(container.id(), attachment)) {
@@ -142,12 +142,12 @@ public final class AttachCalls {
 
     /// Sends the response's head at once: `docker run` starts the container only after it has received it.
     private void await(Call call) throws IOException, InterruptedException {
-        String asked = call.version().isAtLeast(30) ? call.query().text("condition") : "";
-        WaitCondition condition = switch (asked) {
+        String conditionName = call.version().isAtLeast(30) ? call.query().text("condition") : "";
+        WaitCondition condition = switch (conditionName) {
             case "", "not-running" -> WaitCondition.NOT_RUNNING;
             case "next-exit" -> WaitCondition.NEXT_EXIT;
             case "removed" -> WaitCondition.REMOVED;
-            default -> throw new HttpRefusal(400, "invalid condition: \"%s\"".formatted(asked));
+            default -> throw new HttpRefusal(400, "invalid condition: \"%s\"".formatted(conditionName));
         };
         Container container = lookup.require(call.name("name"));
         // `docker run` attaches before it waits for the next exit, and `docker attach` waits before it attaches; a

@@ -32,7 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// `/containers`: requests about existing containers.
 public final class ContainerCalls {
-    private static final int LONGEST_EMPTY_BODY = 7;
+    private static final int EMPTY_BODY_BYTES_MAX = 7;
 
     private final Containers containers;
     private final ContainerLookup lookup;
@@ -86,7 +86,7 @@ public final class ContainerCalls {
         Filters filters = networks.resolveNetworkIds(ContainerFilters.of(call.query()));
         boolean all = call.query().isSet("all") || ContainerFilters.includesStopped(filters);
         long limit = parseLimit(call.query().text("limit"));
-        List<Container> shown = new ArrayList<>();
+        List<Container> matches = new ArrayList<>();
         List<Container> existing = containers.list();
         Map<String, List<String>> aliases = links.namesByTargetId(existing);
         for (Container container : existing.reversed()) {
@@ -96,13 +96,13 @@ public final class ContainerCalls {
                     && ContainerFilters.matches(container, filters)
                     && matchesBeforeAndSince(container, filters)
                     && matchesExposeFilter(container, filters)
-                    && (limit == 0 || shown.size() < limit)) {
-                shown.add(container);
+                    && (limit == 0 || matches.size() < limit)) {
+                matches.add(container);
             }
         }
         ContainerJson.Listing listing = containerJson.listing();
         boolean isMeasured = call.query().isSet("size");
-        JsonBodies.respondArray(call, shown, container -> {
+        JsonBodies.respondArray(call, matches, container -> {
             ObjectNode node = listing.entry(container, isMeasured);
             aliases.getOrDefault(container.id(), List.of()).forEach(node.withArrayProperty("Names")::add);
             LegacyContainerJson.adaptListEntry(node, call.version());
@@ -141,7 +141,7 @@ public final class ContainerCalls {
 
     private void start(Call call) throws IOException {
         // Some clients send `{}` or `null`.
-        if (call.exchange().bodyBytes().length > LONGEST_EMPTY_BODY) {
+        if (call.exchange().bodyBytes().length > EMPTY_BODY_BYTES_MAX) {
             throw new HttpRefusal(
                     400,
                     "starting container with non-empty request body was deprecated since API v1.22 and removed in v1.24");

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /// The filters of `docker ps`.
 final class ContainerFilters {
-    private static final List<String> ACCEPTED = List.of(
+    private static final List<String> FILTER_NAMES = List.of(
             "ancestor",
             "before",
             "exited",
@@ -36,30 +36,30 @@ final class ContainerFilters {
             "volume");
     private static final List<String> STATUSES =
             List.of("created", "running", "paused", "restarting", "removing", "exited", "dead");
-    private static final List<String> HEALTHS = List.of("none", "starting", "healthy", "unhealthy");
-    private static final Pattern PORTS = Pattern.compile("[0-9]{1,5}(-[0-9]{1,5})?(/(tcp|udp|sctp))?");
+    private static final List<String> HEALTH_STATUSES = List.of("none", "starting", "healthy", "unhealthy");
+    private static final Pattern PORT_RANGE = Pattern.compile("[0-9]{1,5}(-[0-9]{1,5})?(/(tcp|udp|sctp))?");
 
     private ContainerFilters() {}
 
     static Filters of(Query query) throws HttpRefusal {
-        Filters filters = Filters.of(query, ACCEPTED);
+        Filters filters = Filters.of(query, FILTER_NAMES);
         requireKnownValues(filters, "status", "state", STATUSES);
-        requireKnownValues(filters, "health", "health", HEALTHS);
+        requireKnownValues(filters, "health", "health", HEALTH_STATUSES);
         requireFormat(filters, "exited", Pattern.compile("-?[0-9]{1,9}"), "invalid syntax: it must be an exit code");
         requireFormat(filters, "is-task", Pattern.compile("true|false|0|1"), "it must be true or false");
-        requireFormat(filters, "publish", PORTS, "it is PORT[-PORT][/PROTOCOL]");
-        requireFormat(filters, "expose", PORTS, "it is PORT[-PORT][/PROTOCOL]");
+        requireFormat(filters, "publish", PORT_RANGE, "it is PORT[-PORT][/PROTOCOL]");
+        requireFormat(filters, "expose", PORT_RANGE, "it is PORT[-PORT][/PROTOCOL]");
         return filters;
     }
 
-    private static void requireKnownValues(Filters filters, String filter, String what, List<String> known)
+    private static void requireKnownValues(Filters filters, String filter, String valueName, List<String> allowedValues)
             throws HttpRefusal {
         for (String value : filters.all(filter)) {
-            if (!known.contains(value)) {
+            if (!allowedValues.contains(value)) {
                 throw new HttpRefusal(
                         400,
                         "invalid filter '%s=%s': invalid value for %s (%s): must be one of %s"
-                                .formatted(filter, value, what, value, String.join(", ", known)));
+                                .formatted(filter, value, valueName, value, String.join(", ", allowedValues)));
             }
         }
     }
@@ -94,8 +94,8 @@ final class ContainerFilters {
                 && matchesPublish(container, filters);
     }
 
-    private static boolean matchesIsTask(boolean is, Filters filters) {
-        return filters.matchesExactly("is-task", String.valueOf(is)) || filters.matchesExactly("is-task", is ? "1" : "0");
+    private static boolean matchesIsTask(boolean isTask, Filters filters) {
+        return filters.matchesExactly("is-task", String.valueOf(isTask)) || filters.matchesExactly("is-task", isTask ? "1" : "0");
     }
 
     /// Matches ports of the host: `8080`, `8080/tcp` or `8000-8090/tcp`.
@@ -110,11 +110,11 @@ final class ContainerFilters {
     /// Matches ports of the container, in the same formats. [#matches] leaves this filter out, because it needs
     /// the image.
     ///
-    /// @param ofImage exposed ports, `port/protocol`
-    static boolean matchesExpose(Container container, List<String> ofImage, Filters filters) {
+    /// @param imagePorts exposed ports, `port/protocol`
+    static boolean matchesExpose(Container container, List<String> imagePorts, Filters filters) {
         ContainerDetails details = ContainerDetails.of(container);
         return Stream.concat(
-                        details.config().ports(ofImage).stream(), details.hostConfig().portBindings().keySet().stream())
+                        details.config().ports(imagePorts).stream(), details.hostConfig().portBindings().keySet().stream())
                 .anyMatch(port -> isPortInRanges(port.split("/", 2)[0], protocol(port), filters.all("expose")));
     }
 

@@ -66,9 +66,9 @@ final class ContainerHealth {
         return node;
     }
 
-    private static void putNanosUnlessZero(ObjectNode node, String key, Duration span) {
-        if (!span.isZero()) {
-            node.put(key, span.toNanos());
+    private static void putNanosUnlessZero(ObjectNode node, String key, Duration duration) {
+        if (!duration.isZero()) {
+            node.put(key, duration.toNanos());
         }
     }
 }

@@ -90,23 +90,23 @@ public final class ContainerJson {
 
     private Optional<StoredImage> findImage(Container container) throws ContainersException {
         // The image's name may mean another image now.
-        String made = containers
+        String imageName = containers
                 .images()
                 .nameOf(container.image())
                 .orElse(container.plan().image());
-        return containers.images().findIntact(made);
+        return containers.images().findIntact(imageName);
     }
 
     /// The container's command, beginning with the program.
-    private static List<String> command(Container container, Optional<StoredImage> made) {
+    private static List<String> command(Container container, Optional<StoredImage> storedImage) {
         ProcessPlan process = container.plan().process();
         Optional<ImageConfiguration.ImageProcess> image =
-                made.map(stored -> stored.configuration().process());
+                storedImage.map(stored -> stored.configuration().process());
         List<String> command = new ArrayList<>(process.entrypoint()
                 .orElseGet(() -> image.map(defaults -> defaults.entrypoint()).orElse(List.of())));
-        boolean forgotten = process.entrypoint().isPresent();
+        boolean overridesEntrypoint = process.entrypoint().isPresent();
         command.addAll(process.command()
-                .orElseGet(() -> forgotten
+                .orElseGet(() -> overridesEntrypoint
                         ? List.of()
                         : image.map(defaults -> defaults.command()).orElse(List.of())));
         return command;
@@ -138,9 +138,9 @@ public final class ContainerJson {
                     container.image(), container.plan().image(), ContainerDetails.image(container), details.isOfUser());
             CachedImage image = images.get(key);
             if (image == null) {
-                Optional<StoredImage> made = findImage(container);
-                String id = imageId(container, made);
-                image = new CachedImage(made, id, imageDisplayName(container, details, id), manifest(made));
+                Optional<StoredImage> storedImage = findImage(container);
+                String id = imageId(container, storedImage);
+                image = new CachedImage(storedImage, id, imageDisplayName(container, details, id), manifest(storedImage));
                 images.put(key, image);
             }
             ObjectNode node = toListEntry(container, details, image);
@@ -184,13 +184,13 @@ public final class ContainerJson {
 
     /// The image's name as its user wrote it, or its id if the name means another image now.
     private String imageDisplayName(Container container, ContainerDetails details, String id) throws ContainersException {
-        String asked = ContainerDetails.image(container);
+        String requestedName = ContainerDetails.image(container);
         ImageNames names = new ImageNames(containers.images());
-        boolean isSame = !names.isDamaged(asked)
-                && names.find(asked)
+        boolean isSame = !names.isDamaged(requestedName)
+                && names.find(requestedName)
                         .filter(image -> image.configuration().id().equals(id))
                         .isPresent();
-        return isSame || !details.isOfUser() ? asked : id;
+        return isSame || !details.isOfUser() ? requestedName : id;
     }
 
     /// Empty if the image has been removed.

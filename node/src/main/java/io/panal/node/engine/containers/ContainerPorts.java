@@ -21,8 +21,8 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param bindings the bindings by `port/protocol`, with the host's addresses and the numbers of the last start;
 ///     empty for a port that is only exposed
 record ContainerPorts(Map<String, List<PortBinding>> bindings) {
-    private static final String ALL = "0.0.0.0";
-    private static final Path IPV6 = Path.of("/proc/net/if_inet6");
+    private static final String ANY_IPV4_ADDRESS = "0.0.0.0";
+    private static final Path IPV6_INTERFACES_FILE = Path.of("/proc/net/if_inet6");
 
     /// Containers that an earlier release has started may have a port without a protocol.
     ContainerPorts {
@@ -32,31 +32,31 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings) {
         bindings = merged;
     }
 
-    /// @param ofImage exposed ports, `port/protocol`
+    /// @param imagePorts exposed ports, `port/protocol`
     /// @param publishedOn host address of bindings that name none, empty text for all; empty if no port can be
     ///   published
     /// @param isRouted whether the family of a host address is routed, and has no ports of the host
     static ContainerPorts of(
             Container container,
             ContainerDetails details,
-            List<String> ofImage,
+            List<String> imagePorts,
             Optional<String> publishedOn,
             Predicate<String> isRouted) {
         Map<String, List<PortBinding>> bindings = new TreeMap<>();
         String mode = details.networkMode();
-        boolean shown = container.state().isRunning()
+        boolean hasOwnPorts = container.state().isRunning()
                 && !mode.equals("host")
                 && !mode.equals("none")
                 && !mode.startsWith("container:");
-        if (shown) {
-            details.config().ports(ofImage).forEach(port -> bindings.put(port, List.of()));
+        if (hasOwnPorts) {
+            details.config().ports(imagePorts).forEach(port -> bindings.put(port, List.of()));
             details.ports()
                     .forEach((port, published) -> bindings.put(
                             port,
                             published.stream()
                                     .flatMap(binding -> publishedOn.stream()
-                                            .flatMap(usual ->
-                                                    hostAddresses(binding, port, usual.isEmpty() ? ALL : usual).stream())
+                                            .flatMap(defaultAddress ->
+                                                    hostAddresses(binding, port, defaultAddress.isEmpty() ? ANY_IPV4_ADDRESS : defaultAddress).stream())
                                             .filter(isRouted.negate())
                                             .map(address -> new PortBinding(address, binding.hostPort())))
                                     .toList()));
@@ -68,13 +68,13 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings) {
     /// the network names one.
     ///
     /// @param port `number/protocol`; UDP and SCTP over IPv6 do not reach a program that listens only on IPv4
-    /// @param usual the address of bindings that name none
-    private static List<String> hostAddresses(PortBinding binding, String port, String usual) {
+    /// @param defaultAddress the address of bindings that name none
+    private static List<String> hostAddresses(PortBinding binding, String port, String defaultAddress) {
         if (!binding.hostIp().isEmpty()) {
             return List.of(binding.hostIp());
         }
-        boolean isOnBoth = usual.equals(ALL) && !port.matches(".*/(udp|sctp)") && Files.exists(IPV6);
-        return isOnBoth ? List.of(ALL, "::") : List.of(usual);
+        boolean isOnBoth = defaultAddress.equals(ANY_IPV4_ADDRESS) && !port.matches(".*/(udp|sctp)") && Files.exists(IPV6_INTERFACES_FILE);
+        return isOnBoth ? List.of(ANY_IPV4_ADDRESS, "::") : List.of(defaultAddress);
     }
 
     /// `Ports` of `GET /containers/json`.

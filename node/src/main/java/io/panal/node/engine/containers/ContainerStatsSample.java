@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 record ContainerStatsSample(
         Statistics container, long hostNanos, long hostMemory, SortedMap<String, InterfaceCounters> traffic) {
     /// Fields that the API lists beside bytes and requests; present kernels count none of them.
-    private static final List<String> UNCOUNTED = List.of(
+    private static final List<String> UNCOUNTED_BLKIO_FIELDS = List.of(
             "io_queue_recursive",
             "io_service_time_recursive",
             "io_wait_time_recursive",
@@ -59,50 +59,50 @@ record ContainerStatsSample(
                 node,
                 "io_serviced_recursive",
                 now.map(measured -> measured.container.blocks().requests()));
-        UNCOUNTED.forEach(name -> putBlkioCounters(node, name, now.map(_ -> List.of())));
+        UNCOUNTED_BLKIO_FIELDS.forEach(name -> putBlkioCounters(node, name, now.map(_ -> List.of())));
     }
 
-    private static void putBlkioCounters(ObjectNode node, String name, Optional<List<Statistics.BlockIoCounter>> moved) {
-        if (moved.isEmpty()) {
+    private static void putBlkioCounters(ObjectNode node, String name, Optional<List<Statistics.BlockIoCounter>> counters) {
+        if (counters.isEmpty()) {
             node.putNull(name);
             return;
         }
         var list = node.putArray(name);
-        for (Statistics.BlockIoCounter each : moved.get()) {
+        for (Statistics.BlockIoCounter counter : counters.get()) {
             list.addObject()
-                    .put("major", each.major())
-                    .put("minor", each.minor())
-                    .put("op", each.operation())
-                    .put("value", each.amount());
+                    .put("major", counter.major())
+                    .put("minor", counter.minor())
+                    .put("op", counter.operation())
+                    .put("value", counter.amount());
         }
     }
 
     private static void putCpuStats(ObjectNode node, Optional<ContainerStatsSample> measured) {
         ObjectNode usage = node.putObject("cpu_usage");
-        Optional<Statistics.Cpu> processor = measured.map(one -> one.container.cpu());
-        usage.put("total_usage", processor.map(Statistics.Cpu::nanos).orElse(0L));
-        List<Long> cores = processor.map(Statistics.Cpu::coreNanos).orElse(List.of());
+        Optional<Statistics.Cpu> cpu = measured.map(sample -> sample.container.cpu());
+        usage.put("total_usage", cpu.map(Statistics.Cpu::nanos).orElse(0L));
+        List<Long> cores = cpu.map(Statistics.Cpu::coreNanos).orElse(List.of());
         if (!cores.isEmpty()) {
             cores.forEach(usage.putArray("percpu_usage")::add);
         }
         usage.put(
                 "usage_in_kernelmode",
-                processor.map(Statistics.Cpu::kernelNanos).orElse(0L));
+                cpu.map(Statistics.Cpu::kernelNanos).orElse(0L));
         usage.put(
                 "usage_in_usermode",
-                processor.map(Statistics.Cpu::userNanos).orElse(0L));
-        measured.ifPresent(one -> {
-            node.put("system_cpu_usage", one.hostNanos);
+                cpu.map(Statistics.Cpu::userNanos).orElse(0L));
+        measured.ifPresent(sample -> {
+            node.put("system_cpu_usage", sample.hostNanos);
             node.put("online_cpus", Runtime.getRuntime().availableProcessors());
         });
         node.putObject("throttling_data")
-                .put("periods", processor.map(Statistics.Cpu::periods).orElse(0L))
+                .put("periods", cpu.map(Statistics.Cpu::periods).orElse(0L))
                 .put(
                         "throttled_periods",
-                        processor.map(Statistics.Cpu::throttled).orElse(0L))
+                        cpu.map(Statistics.Cpu::throttled).orElse(0L))
                 .put(
                         "throttled_time",
-                        processor.map(Statistics.Cpu::throttledNanos).orElse(0L));
+                        cpu.map(Statistics.Cpu::throttledNanos).orElse(0L));
     }
 
     private void putMemoryStats(ObjectNode node) {

@@ -30,18 +30,18 @@ public final class CreateCalls {
     }
 
     private void create(Call call) throws IOException {
-        HostRequests.ParsedBody<CreateContainer> read =
+        HostRequests.ParsedBody<CreateContainer> request =
                 HostRequests.readContainerCreate(JsonBodies.readString(call), call.version().minor());
         ObjectNode node = JsonBodies.object().put("Id", "");
         ArrayNode warnings = node.putArray("Warnings");
-        read.warnings().forEach(warnings::add);
-        String asked = read.body().config().image();
-        Optional<StoredImage> image = images.find(asked);
+        request.warnings().forEach(warnings::add);
+        String imageName = request.body().config().image();
+        Optional<StoredImage> image = images.find(imageName);
         if (image.isPresent()) {
-            Platforms.check(call, image.get(), asked);
+            Platforms.check(call, image.get(), imageName);
             Platforms.warning(call, image.get()).ifPresent(warnings::add);
         }
-        var created = creation.create(read.body(), call.query().text("name").replaceFirst("^/", ""));
+        var created = creation.create(request.body(), call.query().text("name").replaceFirst("^/", ""));
         created.warnings().forEach(warnings::add);
         JsonBodies.respondJson(call, 201, node.put("Id", created.container().id()));
     }

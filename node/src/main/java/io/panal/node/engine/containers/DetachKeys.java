@@ -9,12 +9,12 @@ import java.nio.ByteBuffer;
 
 /// A terminal's input that ends when the user types the keys to detach.
 final class DetachKeys extends FilterInputStream {
-    private static final String USUAL = "ctrl-p,ctrl-q";
-    private static final String CONTROL = "ctrl-";
+    private static final String DEFAULT_KEYS = "ctrl-p,ctrl-q";
+    private static final String CTRL_PREFIX = "ctrl-";
 
     private final byte[] keys;
-    private ByteBuffer passing = ByteBuffer.allocate(0);
-    private int typed;
+    private ByteBuffer filteredInput = ByteBuffer.allocate(0);
+    private int matchedKeyCount;
     private boolean detached;
 
     /// @param keys result of [#parse]; empty if there is no terminal
@@ -26,14 +26,14 @@ final class DetachKeys extends FilterInputStream {
     /// Reads characters and `ctrl-` with a letter or one of `@[\]^_`, separated by commas; empty means Ctrl-P
     /// Ctrl-Q.
     static byte[] parse(String text) throws HttpRefusal {
-        String[] names = (text.isEmpty() ? USUAL : text).split(",", -1);
+        String[] names = (text.isEmpty() ? DEFAULT_KEYS : text).split(",", -1);
         byte[] keys = new byte[names.length];
         for (int i = 0; i < names.length; i++) {
             String name = names[i];
             if (name.length() == 1) {
                 keys[i] = (byte) name.charAt(0);
-            } else if (name.matches(CONTROL + "[a-zA-Z@\\[\\\\\\]^_]")) {
-                keys[i] = (byte) (name.charAt(CONTROL.length()) & 0x1f);
+            } else if (name.matches(CTRL_PREFIX + "[a-zA-Z@\\[\\\\\\]^_]")) {
+                keys[i] = (byte) (name.charAt(CTRL_PREFIX.length()) & 0x1f);
             } else {
                 throw new HttpRefusal(400, "Invalid detach keys (%s) provided".formatted(text));
             }
@@ -58,15 +58,15 @@ final class DetachKeys extends FilterInputStream {
             return super.read(target, offset, length);
         }
         byte[] piece = new byte[Math.max(1, length)];
-        while (!passing.hasRemaining()) {
+        while (!filteredInput.hasRemaining()) {
             int count = detached ? -1 : super.read(piece, 0, piece.length);
-            if (count < 0 && (detached || typed == 0)) {
+            if (count < 0 && (detached || matchedKeyCount == 0)) {
                 return -1;
             }
-            passing = ByteBuffer.wrap(removeDetachSequence(piece, count));
+            filteredInput = ByteBuffer.wrap(removeDetachSequence(piece, count));
         }
-        int count = Math.min(length, passing.remaining());
-        passing.get(target, offset, count);
+        int count = Math.min(length, filteredInput.remaining());
+        filteredInput.get(target, offset, count);
         return count;
     }
 
@@ -78,21 +78,21 @@ final class DetachKeys extends FilterInputStream {
             flushPartialMatch(plain);
         }
         for (int i = 0; i < count && !detached; i++) {
-            if (piece[i] != keys[typed]) {
+            if (piece[i] != keys[matchedKeyCount]) {
                 flushPartialMatch(plain);
             }
-            if (piece[i] == keys[typed]) {
-                typed++;
+            if (piece[i] == keys[matchedKeyCount]) {
+                matchedKeyCount++;
             } else {
                 plain.write(piece[i]);
             }
-            detached = typed == keys.length;
+            detached = matchedKeyCount == keys.length;
         }
         return plain.toByteArray();
     }
 
     private void flushPartialMatch(ByteArrayOutputStream plain) {
-        plain.write(keys, 0, typed);
-        typed = 0;
+        plain.write(keys, 0, matchedKeyCount);
+        matchedKeyCount = 0;
     }
 }

@@ -42,14 +42,14 @@ import tools.jackson.databind.node.ObjectNode;
 /// `/exec`: additional processes in containers. Knows the last thousand, until the daemon ends.
 public final class ExecCalls {
     private static final Logger LOG = System.getLogger(ExecCalls.class.getName());
-    private static final int KEPT = 1000;
+    private static final int EXEC_INSTANCES_MAX = 1000;
     private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
     private final Containers containers;
     private final ContainerServices host;
     private final ContainerEventPublisher watch;
     private final SecureRandom random = new SecureRandom();
-    private final Map<String, ExecInstance> asked = new LinkedHashMap<>();
+    private final Map<String, ExecInstance> execsById = new LinkedHashMap<>();
 
     public ExecCalls(ContainerServices host) {
         this.containers = host.containers();
@@ -98,27 +98,27 @@ public final class ExecCalls {
 
     /// Returns the ids of a container's running processes.
     synchronized List<String> runningExecIds(String container) {
-        return asked.values().stream()
+        return execsById.values().stream()
                 .filter(exec -> exec.container().equals(container) && exec.isRunning())
                 .map(ExecInstance::id)
                 .toList();
     }
 
     private synchronized void store(ExecInstance exec) {
-        asked.put(exec.id(), exec);
+        execsById.put(exec.id(), exec);
         notifyAll();
-        if (asked.size() > KEPT) {
+        if (execsById.size() > EXEC_INSTANCES_MAX) {
             // Running processes are kept, because clients will ask for their exit code.
-            asked.values().stream()
+            execsById.values().stream()
                     .filter(old -> old.failure().isPresent() || old.isEnded())
                     .findFirst()
                     .map(ExecInstance::id)
-                    .ifPresent(asked::remove);
+                    .ifPresent(execsById::remove);
         }
     }
 
     private synchronized ExecInstance require(String id) throws HttpRefusal {
-        ExecInstance exec = asked.get(id);
+        ExecInstance exec = execsById.get(id);
         if (exec == null) {
             throw new HttpRefusal(404, "No such exec instance: " + id);
         }
@@ -181,8 +181,8 @@ public final class ExecCalls {
         return words.getFirst() + " " + String.join(" ", words.subList(1, words.size()));
     }
 
-    private static Optional<String> nonEmpty(String said) {
-        return Optional.of(said).filter(text -> !text.isEmpty());
+    private static Optional<String> nonEmpty(String value) {
+        return Optional.of(value).filter(text -> !text.isEmpty());
     }
 
     private void start(Call call) throws IOException {
@@ -224,8 +224,8 @@ public final class ExecCalls {
         }
     }
 
-    private void publishEvent(ExecInstance exec, String action, Map<String, String> further) {
-        Map<String, String> attributes = new TreeMap<>(further);
+    private void publishEvent(ExecInstance exec, String action, Map<String, String> extraAttributes) {
+        Map<String, String> attributes = new TreeMap<>(extraAttributes);
         attributes.put("execID", exec.id());
         containers
                 .find(exec.container())
@@ -237,9 +237,9 @@ public final class ExecCalls {
         Interrupts.runOrReturn(() -> publishEvent(exec, "exec_die", Map.of("exitCode", String.valueOf(execution.await()))));
     }
 
-    private Execution startProcess(ExecInstance exec, StartExecution how) throws IOException {
+    private Execution startProcess(ExecInstance exec, StartExecution request) throws IOException {
         ExecPlan plan =
-                TerminalSize.of(how.consoleSize()).map(exec.plan()::withTerminalSize).orElse(exec.plan());
+                TerminalSize.of(request.consoleSize()).map(exec.plan()::withTerminalSize).orElse(exec.plan());
         try {
             publishEvent(exec, "exec_start: " + commandLine(exec.plan()), Map.of());
             Execution execution = containers.exec(exec.container(), plan);
@@ -323,14 +323,14 @@ public final class ExecCalls {
 
     /// A measure of a terminal, as an unsigned number.
     ///
-    /// @param measure `width` or `height`; the parameter is its first letter
-    static int parseTerminalDimension(Call call, String measure) throws HttpRefusal {
-        String text = call.query().text(measure.substring(0, 1));
+    /// @param dimension `width` or `height`; the parameter is its first letter
+    static int parseTerminalDimension(Call call, String dimension) throws HttpRefusal {
+        String text = call.query().text(dimension.substring(0, 1));
         if (text.matches("0*[0-9]{1,10}") && Long.parseLong(text) < 1L << 32) {
             return Integer.parseUnsignedInt(text);
         }
         String reason = text.matches("-?[0-9]+") ? "value out of range" : "invalid syntax";
-        throw new HttpRefusal(400, "invalid resize %s \"%s\": %s".formatted(measure, text, reason));
+        throw new HttpRefusal(400, "invalid resize %s \"%s\": %s".formatted(dimension, text, reason));
     }
 
     private void inspect(Call call) throws IOException {

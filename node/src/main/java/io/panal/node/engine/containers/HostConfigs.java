@@ -23,7 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// A container's `HostConfig` as the Engine API shows it. Contains every field of dockerd, because clients read them
 /// without checking that they exist.
 final class HostConfigs {
-    private static final List<String> LISTS = List.of(
+    private static final List<String> NULL_BY_DEFAULT_FIELDS = List.of(
             "Binds",
             "VolumesFrom",
             "ExtraHosts",
@@ -33,7 +33,7 @@ final class HostConfigs {
             "DeviceRequests",
             "MemorySwappiness");
     /// Docker's client sends these lists empty, and omits the others.
-    private static final List<String> EMPTY_LISTS = List.of(
+    private static final List<String> EMPTY_LIST_FIELDS = List.of(
             "Dns",
             "DnsOptions",
             "DnsSearch",
@@ -43,7 +43,7 @@ final class HostConfigs {
             "BlkioDeviceReadIOps",
             "BlkioDeviceWriteIOps",
             "Devices");
-    private static final List<String> TEXTS = List.of(
+    private static final List<String> EMPTY_STRING_FIELDS = List.of(
             "ContainerIDFile",
             "VolumeDriver",
             "Cgroup",
@@ -52,7 +52,7 @@ final class HostConfigs {
             "CgroupParent",
             "CpusetCpus",
             "CpusetMems");
-    private static final List<String> NUMBERS = List.of(
+    private static final List<String> ZERO_BY_DEFAULT_FIELDS = List.of(
             "OomScoreAdj",
             "CpuShares",
             "BlkioWeight",
@@ -71,9 +71,9 @@ final class HostConfigs {
 
     static ObjectNode toJson(ContainerPlan plan, ContainerDetails details) {
         ObjectNode node = defaults(details.isOfTask() ? "" : "no");
-        for (var asked : Codec.JSON.tree(details.hostConfig()).properties()) {
-            if (!BlankFields.isBlank(asked.getValue())) {
-                node.set(asked.getKey(), asked.getValue());
+        for (var field : Codec.JSON.tree(details.hostConfig()).properties()) {
+            if (!BlankFields.isBlank(field.getValue())) {
+                node.set(field.getKey(), field.getValue());
             }
         }
         HostPlan host = plan.host();
@@ -124,20 +124,20 @@ final class HostConfigs {
     }
 
     private static void putExtraLimits(ObjectNode node, ContainerLimits limits) {
-        ExtraLimits fine = limits.extraLimits();
+        ExtraLimits extraLimits = limits.extraLimits();
         // The default is as much swap as memory.
-        node.put("MemorySwap", fine.swapBytes() == 0 ? 2 * limits.memoryBytes() : fine.swapBytes());
-        node.put("MemoryReservation", fine.reservedBytes());
-        if (fine.swappiness().isPresent()) {
-            node.put("MemorySwappiness", fine.swappiness().get());
+        node.put("MemorySwap", extraLimits.swapBytes() == 0 ? 2 * limits.memoryBytes() : extraLimits.swapBytes());
+        node.put("MemoryReservation", extraLimits.reservedBytes());
+        if (extraLimits.swappiness().isPresent()) {
+            node.put("MemorySwappiness", extraLimits.swappiness().get());
         } else {
             node.putNull("MemorySwappiness");
         }
-        node.put("BlkioWeight", fine.diskWeight().orElse(0));
-        node.put("CpuShares", fine.cpuShares());
-        node.put("CpuPeriod", fine.periodMicros());
-        node.put("CpusetCpus", fine.cpus());
-        node.put("CpusetMems", fine.memoryNodes());
+        node.put("BlkioWeight", extraLimits.diskWeight().orElse(0));
+        node.put("CpuShares", extraLimits.cpuShares());
+        node.put("CpuPeriod", extraLimits.periodMicros());
+        node.put("CpusetCpus", extraLimits.cpus());
+        node.put("CpusetMems", extraLimits.memoryNodes());
         // A limit that was set as a quota is shown as one: a request with both would be refused when a client
         // recreates the container.
         node.put("NanoCpus", node.path("CpuQuota").asLong(0) > 0 ? 0 : Math.max(0, limits.nanoCpus()));
@@ -162,10 +162,10 @@ final class HostConfigs {
     /// The values for a container without any options.
     private static ObjectNode defaults(String restartPolicy) {
         ObjectNode node = JsonBodies.object();
-        LISTS.forEach(node::putNull);
-        EMPTY_LISTS.forEach(node::putArray);
-        TEXTS.forEach(key -> node.put(key, ""));
-        NUMBERS.forEach(key -> node.put(key, 0));
+        NULL_BY_DEFAULT_FIELDS.forEach(node::putNull);
+        EMPTY_LIST_FIELDS.forEach(node::putArray);
+        EMPTY_STRING_FIELDS.forEach(key -> node.put(key, ""));
+        ZERO_BY_DEFAULT_FIELDS.forEach(key -> node.put(key, 0));
         node.putObject("PortBindings");
         node.putObject("RestartPolicy").put("Name", restartPolicy).put("MaximumRetryCount", 0);
         node.put("PublishAllPorts", false);
@@ -183,12 +183,12 @@ final class HostConfigs {
         }
     }
 
-    /// @param asked the user's log options
-    private static ObjectNode logConfigJson(LogPlan plan, JsonNode asked) {
+    /// @param requestedConfig the user's log options
+    private static ObjectNode logConfigJson(LogPlan plan, JsonNode requestedConfig) {
         ObjectNode log = JsonBodies.object();
-        String driver = asked.path("Type").asString("");
+        String driver = requestedConfig.path("Type").asString("");
         log.put("Type", driver.isEmpty() ? plan.kept() ? "json-file" : "none" : driver);
-        if (asked.path("Config") instanceof ObjectNode options) {
+        if (requestedConfig.path("Config") instanceof ObjectNode options) {
             log.set("Config", options.deepCopy());
             return log;
         }

@@ -15,9 +15,9 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param received bytes, packets, errors, dropped packets
 /// @param sent the same four numbers for what was sent
 record InterfaceCounters(List<Long> received, List<Long> sent) {
-    private static final List<String> WORDS = List.of("bytes", "packets", "errors", "dropped");
+    private static final List<String> COUNTER_NAMES = List.of("bytes", "packets", "errors", "dropped");
     /// The kernel's table has eight numbers for each direction.
-    private static final int SENT_FROM = 8;
+    private static final int FIRST_TRANSMIT_COLUMN = 8;
 
     InterfaceCounters {
         received = List.copyOf(received);
@@ -47,17 +47,17 @@ record InterfaceCounters(List<Long> received, List<Long> sent) {
                 found.put(
                         device,
                         new InterfaceCounters(
-                                numbers.subList(0, WORDS.size()),
-                                numbers.subList(SENT_FROM, SENT_FROM + WORDS.size())));
+                                numbers.subList(0, COUNTER_NAMES.size()),
+                                numbers.subList(FIRST_TRANSMIT_COLUMN, FIRST_TRANSMIT_COLUMN + COUNTER_NAMES.size())));
             }
         }
         return found;
     }
 
     void writeTo(ObjectNode node) {
-        for (int each = 0; each < WORDS.size(); each++) {
-            node.put("rx_" + WORDS.get(each), received.get(each));
-            node.put("tx_" + WORDS.get(each), sent.get(each));
+        for (int i = 0; i < COUNTER_NAMES.size(); i++) {
+            node.put("rx_" + COUNTER_NAMES.get(i), received.get(i));
+            node.put("tx_" + COUNTER_NAMES.get(i), sent.get(i));
         }
     }
 }

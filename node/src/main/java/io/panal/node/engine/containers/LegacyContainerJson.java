@@ -17,11 +17,11 @@ public final class LegacyContainerJson {
     private static final int WITH_ANNOTATIONS = 46;
     private static final int WITH_MANIFEST = 48;
     private static final int WITHOUT_DEFAULT_NETWORK = 52;
-    private static final int SHORT_ID = 12;
-    private static final List<String> BUILT_IN = List.of("bridge", "host", "none");
-    private static final List<String> TEXTS =
+    private static final int SHORT_ID_LENGTH = 12;
+    private static final List<String> BUILT_IN_NETWORKS = List.of("bridge", "host", "none");
+    private static final List<String> BRIDGE_STRING_FIELDS =
             List.of("EndpointID", "Gateway", "GlobalIPv6Address", "IPAddress", "IPv6Gateway", "MacAddress");
-    private static final List<String> NUMBERS = List.of("GlobalIPv6PrefixLen", "IPPrefixLen");
+    private static final List<String> BRIDGE_NUMBER_FIELDS = List.of("GlobalIPv6PrefixLen", "IPPrefixLen");
 
     private LegacyContainerJson() {}
 
@@ -63,8 +63,8 @@ public final class LegacyContainerJson {
         settings.putNull("SecondaryIPAddresses");
         settings.putNull("SecondaryIPv6Addresses");
         JsonNode bridge = settings.path("Networks").path("bridge");
-        TEXTS.forEach(name -> settings.put(name, bridge.path(name).asString("")));
-        NUMBERS.forEach(name -> settings.put(name, bridge.path(name).asInt(0)));
+        BRIDGE_STRING_FIELDS.forEach(name -> settings.put(name, bridge.path(name).asString("")));
+        BRIDGE_NUMBER_FIELDS.forEach(name -> settings.put(name, bridge.path(name).asInt(0)));
     }
 
     /// The aliases on users' networks contained the container's short id and host name.
@@ -73,10 +73,10 @@ public final class LegacyContainerJson {
         String hostname = container.path("Config").path("Hostname").asString("");
         for (Map.Entry<String, JsonNode> network :
                 container.path("NetworkSettings").path("Networks").properties()) {
-            if (!BUILT_IN.contains(network.getKey()) && network.getValue() instanceof ObjectNode endpoint) {
+            if (!BUILT_IN_NETWORKS.contains(network.getKey()) && network.getValue() instanceof ObjectNode endpoint) {
                 Set<String> aliases = new LinkedHashSet<>();
                 endpoint.path("Aliases").forEach(alias -> aliases.add(alias.asString("")));
-                aliases.add(id.substring(0, Math.min(SHORT_ID, id.length())));
+                aliases.add(id.substring(0, Math.min(SHORT_ID_LENGTH, id.length())));
                 aliases.add(hostname);
                 aliases.remove("");
                 ArrayNode all = endpoint.putArray("Aliases");

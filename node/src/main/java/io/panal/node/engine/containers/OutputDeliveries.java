@@ -51,8 +51,8 @@ final class OutputDeliveries {
         Deadline deadline = Deadline.after(TIMEOUT);
         while (!deadline.isOver()
                 && open.stream()
-                        .anyMatch(one ->
-                                one.container.equals(container) && one.attachment.isOver() && !ignored.contains(one))) {
+                        .anyMatch(delivery ->
+                                delivery.container.equals(container) && delivery.attachment.isOver() && !ignored.contains(delivery))) {
             wait(Math.max(1, deadline.remaining().toMillis()));
         }
     }

@@ -39,12 +39,12 @@ import tools.jackson.databind.node.ObjectNode;
 /// `top` and `stats`: the processes and resource usage of containers.
 public final class StatisticsCalls {
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
-    private static final int TOP_BYTES = 2 << 20;
-    private static final int TOP_LINE_BYTES = 128 << 10;
-    private static final int WITH_SYSTEM = 52;
+    private static final int TOP_OUTPUT_BYTES_MAX = 2 << 20;
+    private static final int TOP_LINE_BYTES_MAX = 128 << 10;
+    private static final int WITH_OS_TYPE = 52;
     private static final long TICKS_PER_SECOND = 100;
     /// Go's zero time.
-    private static final String NEVER = "0001-01-01T00:00:00Z";
+    private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 
     private final ContainerServices host;
     private final Containers containers;
@@ -81,20 +81,20 @@ public final class StatisticsCalls {
             throw new HttpRefusal(409, "container %s is not running".formatted(container.id()));
         }
         List<String> command = new ArrayList<>(List.of("ps"));
-        String asked = call.query().text("ps_args");
-        command.addAll(Arrays.asList((asked.isEmpty() ? "-ef" : asked).strip().split("\\s+")));
+        String psArguments = call.query().text("ps_args");
+        command.addAll(Arrays.asList((psArguments.isEmpty() ? "-ef" : psArguments).strip().split("\\s+")));
         Set<String> pids =
                 containers.pids(container.id()).stream().map(String::valueOf).collect(Collectors.toSet());
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (InputStream output = process.getInputStream()) {
             process.getOutputStream().close();
-            String first = readLine(output).orElse("");
-            List<String> titles = List.of(first.strip().split("\\s+"));
+            String header = readLine(output).orElse("");
+            List<String> titles = List.of(header.strip().split("\\s+"));
             ObjectNode node = JsonBodies.object();
             node.set("Processes", readProcessRows(output, titles, pids));
             node.set("Titles", Codec.JSON.tree(titles));
-            if (process.waitFor() != 0 || first.isEmpty()) {
-                throw new HttpRefusal(500, "error running ps: " + first);
+            if (process.waitFor() != 0 || header.isEmpty()) {
+                throw new HttpRefusal(500, "error running ps: " + header);
             }
             if (!titles.contains("PID")) {
                 throw new HttpRefusal(400, "Couldn't find PID field in ps output");
@@ -115,7 +115,7 @@ public final class StatisticsCalls {
             String[] fields = line.get().strip().split("\\s+", titles.size());
             if (pid >= 0 && fields.length > pid && pids.contains(fields[pid])) {
                 bytes += line.get().length();
-                if (bytes > TOP_BYTES) {
+                if (bytes > TOP_OUTPUT_BYTES_MAX) {
                     throw new HttpRefusal(
                             500, "the list of processes exceeds 2 MiB: leave out their arguments, with -o pid,comm");
                 }
@@ -130,7 +130,7 @@ public final class StatisticsCalls {
         var line = new ByteArrayOutputStream();
         int next;
         while ((next = output.read()) >= 0 && next != '\n') {
-            if (line.size() < TOP_LINE_BYTES) {
+            if (line.size() < TOP_LINE_BYTES_MAX) {
                 line.write(next);
             }
         }
@@ -151,11 +151,11 @@ public final class StatisticsCalls {
                     Thread.sleep(SAMPLE_INTERVAL);
                 }
                 Optional<ContainerStatsSample> now = sample(container);
-                ObjectNode shown = toStatsJson(container, before, now);
-                if (call.version().isAtLeast(WITH_SYSTEM)) {
-                    shown.put("os_type", "linux");
+                ObjectNode json = toStatsJson(container, before, now);
+                if (call.version().isAtLeast(WITH_OS_TYPE)) {
+                    json.put("os_type", "linux");
                 }
-                out.write((shown + "\n").getBytes(StandardCharsets.UTF_8));
+                out.write((json + "\n").getBytes(StandardCharsets.UTF_8));
                 out.flush();
                 before = now;
             } while (stream && containers.find(container.id()).isPresent());
@@ -213,6 +213,6 @@ public final class StatisticsCalls {
     }
 
     private static String formatSampleTime(Optional<ContainerStatsSample> measured) {
-        return measured.map(one -> one.container().at().toString()).orElse(NEVER);
+        return measured.map(one -> one.container().at().toString()).orElse(ZERO_TIME);
     }
 }

@@ -43,15 +43,15 @@ public final class UpdateCalls {
     }
 
     private void update(Call call) throws IOException {
-        HostRequests.ParsedBody<UpdateContainer> read =
+        HostRequests.ParsedBody<UpdateContainer> request =
                 HostRequests.readContainerUpdate(JsonBodies.readString(call), call.version().minor());
-        RestartPolicy policy = read.body().restartPolicy().orElse(new RestartPolicy("", 0));
+        RestartPolicy policy = request.body().restartPolicy().orElse(new RestartPolicy("", 0));
         RestartPolicies.check(policy);
         Container container = lookup.require(call.name("name"));
-        Resources asked = read.body().resources();
-        boolean isWeightless =
-                asked.blkioWeight() != 0 && !containers.diskWeights().whole();
-        Resources requested = isWeightless ? asked.withoutBlkioWeight() : asked;
+        Resources resources = request.body().resources();
+        boolean isBlkioWeightUnsupported =
+                resources.blkioWeight() != 0 && !containers.diskWeights().whole();
+        Resources requested = isBlkioWeightUnsupported ? resources.withoutBlkioWeight() : resources;
         ContainerDetails details = ContainerDetails.of(container);
         ContainerLimits before = container.plan().host().limits();
         long quota = details.hostConfig().resources().cpuQuota();
@@ -61,16 +61,16 @@ public final class UpdateCalls {
             throw conflict(
                     container.id(), "Restart policy cannot be updated because AutoRemove is enabled for the container");
         }
-        updateDetails(container, read.body());
+        updateDetails(container, request.body());
         if (!after.equals(before)) {
             containers.updateLimits(container.id(), after);
         }
         watch.publishLater(lookup.require(container.id()), "update", Map.of(), Instant.now());
         ObjectNode node = JsonBodies.object();
         ArrayNode warnings = node.putArray("Warnings");
-        read.warnings().forEach(warnings::add);
-        if (isWeightless) {
-            warnings.add(UnsupportedCombinations.NO_WEIGHT);
+        request.warnings().forEach(warnings::add);
+        if (isBlkioWeightUnsupported) {
+            warnings.add(UnsupportedCombinations.BLKIO_WEIGHT_WARNING);
         }
         JsonBodies.respondJson(call, 200, node);
     }
@@ -81,11 +81,11 @@ public final class UpdateCalls {
     private static void rejectMixedCpuLimits(Container container, long quota, Resources requested) throws IOException {
         ContainerLimits now = container.plan().host().limits();
         String id = container.id();
-        boolean isWeighed = quota <= 0 && now.nanoCpus() > 0;
+        boolean usesNanoCpus = quota <= 0 && now.nanoCpus() > 0;
         rejectConflictingOptions(id, requested.nanoCpus() > 0 && now.extraLimits().periodMicros() > 0, "Nano CPUs", "CPU Period");
         rejectConflictingOptions(id, requested.nanoCpus() > 0 && quota > 0, "Nano CPUs", "CPU Quota");
-        rejectConflictingOptions(id, requested.cpuPeriod() > 0 && isWeighed, "CPU Period", "NanoCPUs");
-        rejectConflictingOptions(id, requested.cpuQuota() > 0 && isWeighed, "CPU Quota", "NanoCPUs");
+        rejectConflictingOptions(id, requested.cpuPeriod() > 0 && usesNanoCpus, "CPU Period", "NanoCPUs");
+        rejectConflictingOptions(id, requested.cpuQuota() > 0 && usesNanoCpus, "CPU Quota", "NanoCPUs");
     }
 
     private static void rejectConflictingOptions(String id, boolean conflicts, String requested, String present) throws IOException {
@@ -104,44 +104,44 @@ public final class UpdateCalls {
     /// Values that the request omits stay unchanged.
     ///
     /// @param quota the container's present quota
-    private static ContainerLimits mergeLimits(Container container, long quota, Resources asked) throws IOException {
+    private static ContainerLimits mergeLimits(Container container, long quota, Resources update) throws IOException {
         ContainerLimits before = container.plan().host().limits();
-        ContainerLimits requested = ContainerCreation.updatableLimits(asked, before.memoryBytes());
-        ExtraLimits fine = requested.extraLimits().withFallback(before.extraLimits());
+        ContainerLimits requested = ContainerCreation.updatableLimits(update, before.memoryBytes());
+        ExtraLimits extraLimits = requested.extraLimits().withFallback(before.extraLimits());
         long memory = requested.memoryBytes() == 0 ? before.memoryBytes() : requested.memoryBytes();
-        if (fine.swapBytes() > 0 && fine.swapBytes() < memory) {
+        if (extraLimits.swapBytes() > 0 && extraLimits.swapBytes() < memory) {
             throw conflict(
                     container.id(),
                     "Memory limit should be smaller than already set memoryswap limit, update the memoryswap at the same time");
         }
         long pids = requested.pids() == 0 ? ContainerLimits.LIFTED : requested.pids();
         return new ContainerLimits(
-                nanoCpus(before, quota, asked, fine),
+                nanoCpus(before, quota, update, extraLimits),
                 memory,
-                asked.pidsLimit().isEmpty() ? before.pids() : pids,
+                update.pidsLimit().isEmpty() ? before.pids() : pids,
                 before.sharedMemoryBytes(),
                 before.ulimits(),
-                before.further().isEmpty() && fine.equals(ExtraLimits.none()) ? Optional.empty() : Optional.of(fine));
+                before.further().isEmpty() && extraLimits.equals(ExtraLimits.none()) ? Optional.empty() : Optional.of(extraLimits));
     }
 
     /// The quota and the period may each come from this request or from an earlier one.
-    private static long nanoCpus(ContainerLimits before, long previousQuota, Resources asked, ExtraLimits fine) {
-        if (asked.nanoCpus() > 0) {
-            return asked.nanoCpus();
+    private static long nanoCpus(ContainerLimits before, long previousQuota, Resources update, ExtraLimits extraLimits) {
+        if (update.nanoCpus() > 0) {
+            return update.nanoCpus();
         }
-        if (asked.cpuQuota() < 0) {
+        if (update.cpuQuota() < 0) {
             return ContainerLimits.LIFTED;
         }
-        long quota = asked.cpuQuota() == 0 ? previousQuota : asked.cpuQuota();
-        return quota > 0 ? ContainerLimits.nanoCpus(quota, fine.periodMicros()) : before.nanoCpus();
+        long quota = update.cpuQuota() == 0 ? previousQuota : update.cpuQuota();
+        return quota > 0 ? ContainerLimits.nanoCpus(quota, extraLimits.periodMicros()) : before.nanoCpus();
     }
 
     /// Stores what only the details contain: the restart policy, and the form of the CPU limit.
-    private void updateDetails(Container container, UpdateContainer asked) throws IOException {
+    private void updateDetails(Container container, UpdateContainer update) throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
         Optional<RestartPolicy> policy =
-                asked.restartPolicy().filter(requested -> !requested.name().isEmpty());
-        long quota = asked.resources().cpuQuota();
+                update.restartPolicy().filter(requested -> !requested.name().isEmpty());
+        long quota = update.resources().cpuQuota();
         if (!details.isOfUser() && policy.isPresent()) {
             throw new HttpRefusal(
                     400,

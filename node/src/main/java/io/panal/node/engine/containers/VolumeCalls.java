@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// `/volumes`, with the driver `local`.
 public final class VolumeCalls {
     private static final List<String> FILTERS = List.of("dangling", "driver", "label", "name");
-    private static final int SPARING_NAMED = 42;
+    private static final int PRUNE_KEEPS_NAMED_SINCE = 42;
 
     private final Volumes volumes;
     private final Containers containers;
@@ -82,9 +82,9 @@ public final class VolumeCalls {
     private void create(Call call) throws IOException {
         CreateVolume body = JsonBodies.read(call, CreateVolume.class);
         String name = body.name().isEmpty() ? Volumes.randomName() : body.name();
-        var wish = new Volumes.RequestedVolume(name, body.driver(), body.driverOpts(), "");
+        var request = new Volumes.RequestedVolume(name, body.driver(), body.driverOpts(), "");
         HostRequests.checkLabels(body.labels());
-        JsonBodies.respondJson(call, 201, toJson(containerVolumes.ensure(wish, body.labels())));
+        JsonBodies.respondJson(call, 201, toJson(containerVolumes.ensure(request, body.labels())));
     }
 
     /// @throws HttpRefusal if such a volume is impossible
@@ -128,13 +128,13 @@ public final class VolumeCalls {
     /// A replaced copy stays too: a nightly prune would delete its last rows before anybody is awake.
     private void prune(Call call) throws IOException {
         Filters filters = Filters.of(call.query(), List.of("all", "label", "label!"));
-        PruneFilters pruned = new PruneFilters(filters, Optional.empty());
-        boolean all = filters.flag("all").orElse(false) || !call.version().isAtLeast(SPARING_NAMED);
+        PruneFilters pruneFilters = new PruneFilters(filters, Optional.empty());
+        boolean all = filters.flag("all").orElse(false) || !call.version().isAtLeast(PRUNE_KEEPS_NAMED_SINCE);
         ObjectNode node = JsonBodies.object();
         ArrayNode deleted = node.putArray("VolumesDeleted");
         long reclaimed = 0;
         for (Volumes.Volume volume : volumes.list()) {
-            boolean isSelected = (all || Volumes.isAnonymous(volume.name())) && pruned.matches(volume.labels(), Instant.EPOCH);
+            boolean isSelected = (all || Volumes.isAnonymous(volume.name())) && pruneFilters.matches(volume.labels(), Instant.EPOCH);
 boolean isProtected = !volume.options().isEmpty() || VolumeCopies.isReplaced(volume.name());
 if (isSelected && !isProtected && containerIdsUsing(volume).isEmpty() && containerVolumes.removalBlocker(volume.name()).isEmpty()) {
                 reclaimed += volume.measureBytes();

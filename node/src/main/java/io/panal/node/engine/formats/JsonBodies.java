@@ -30,7 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// Reads JSON bodies and writes JSON answers.
 public final class JsonBodies {
     private static final int BUFFERED_BYTES = 64 << 10;
-    private static final int ELEMENTS_IN_A_ROW = 500;
+    private static final int ELEMENTS_PER_YIELD = 500;
     private static final byte[] LIST_END = {']', '\n'};
 
     private JsonBodies() {}
@@ -63,12 +63,12 @@ public final class JsonBodies {
         call.exchange().respondEmpty(status);
     }
 
-    public static void respond(Call call, ApiResult.HttpResult answered) throws IOException {
-        Optional<JsonNode> body = answered.body();
+    public static void respond(Call call, ApiResult.HttpResult response) throws IOException {
+        Optional<JsonNode> body = response.body();
         if (body.isPresent()) {
-            respondJson(call, answered.status(), body.get());
+            respondJson(call, response.status(), body.get());
         } else {
-            respondEmpty(call, answered.status());
+            respondEmpty(call, response.status());
         }
     }
 
@@ -92,7 +92,7 @@ public final class JsonBodies {
             first.writeTo(out);
             for (long count = 1; elements.hasNext(); count++) {
                 writeNext(elements, out);
-                if (count % ELEMENTS_IN_A_ROW == 0) {
+                if (count % ELEMENTS_PER_YIELD == 0) {
                     // Java does not preempt virtual threads, and those that receive heartbeats share its few carriers.
                     Thread.yield();
                 }
@@ -161,9 +161,9 @@ public final class JsonBodies {
         if (text.isBlank()) {
             return object();
         }
-        Optional<String> wrong = SyntaxErrors.find(text);
-        if (wrong.isPresent()) {
-            throw new HttpRefusal(400, "invalid JSON: " + wrong.get());
+        Optional<String> syntaxError = SyntaxErrors.find(text);
+        if (syntaxError.isPresent()) {
+            throw new HttpRefusal(400, "invalid JSON: " + syntaxError.get());
         }
         JsonNode tree = FieldNames.parse(text);
         if (!tree.isObject() && !tree.isNull()) {

@@ -20,7 +20,7 @@ public final class LogFrames {
     public static final String MULTIPLEXED = "application/vnd.docker.multiplexed-stream";
     public static final String RAW = "application/vnd.docker.raw-stream";
 
-    private static final int OF_DAEMON = 3;
+    private static final int DAEMON_ERROR_STREAM = 3;
     private static final int HEADER_BYTES = 8;
     /// Logs divide lines at 16 KiB; the rest is for the time and the attributes. Longer pieces are not copied.
     private static final int LONGEST_LINE_BYTES = 20 << 10;
@@ -34,8 +34,8 @@ public final class LogFrames {
     }
 
     /// The media type of a stream; clients before API 1.42 always get the raw one.
-    public static String mediaType(boolean raw, boolean knowsMultiplexed) {
-        return raw || !knowsMultiplexed ? RAW : MULTIPLEXED;
+    public static String mediaType(boolean raw, boolean supportsMultiplexed) {
+        return raw || !supportsMultiplexed ? RAW : MULTIPLEXED;
     }
 
     /// Sends one piece at once.
@@ -66,7 +66,7 @@ public final class LogFrames {
     ///
     /// @throws IOException for a terminal, whose stream has no frame for errors: the response must break off
     public synchronized void fail(String reason) throws IOException {
-        write(OF_DAEMON, (reason + "\n").getBytes(StandardCharsets.UTF_8));
+        write(DAEMON_ERROR_STREAM, (reason + "\n").getBytes(StandardCharsets.UTF_8));
         out.flush();
         if (raw) {
             throw new IOException(reason);

@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ProgressLines {
     private final Exchange exchange;
     private Optional<OutputStream> out = Optional.empty();
-    private Optional<IOException> broken = Optional.empty();
+    private Optional<IOException> writeFailure = Optional.empty();
 
     public ProgressLines(Exchange exchange) {
         this.exchange = exchange;
@@ -30,14 +30,14 @@ public final class ProgressLines {
 
     private synchronized void send(String json) {
         try {
-            if (broken.isEmpty()) {
+            if (writeFailure.isEmpty()) {
                 OutputStream open = out.isPresent() ? out.get() : exchange.stream(200, Exchange.JSON);
                 out = Optional.of(open);
                 open.write((json + "\r\n").getBytes(StandardCharsets.UTF_8));
                 open.flush();
             }
         } catch (IOException gone) {
-            broken = Optional.of(gone);
+            writeFailure = Optional.of(gone);
             Thread.currentThread().interrupt();
         }
     }
@@ -50,9 +50,9 @@ public final class ProgressLines {
     }
 
     /// Sends data that the client stores but does not print.
-    public void sendAux(ObjectNode facts) {
+    public void sendAux(ObjectNode data) {
         ObjectNode node = JsonBodies.object();
-        node.set("aux", facts);
+        node.set("aux", data);
         send(node.toString());
     }
 

@@ -20,11 +20,11 @@ import java.util.Optional;
 /// @param until keeps what was created later
 public record PruneFilters(Filters filters, Optional<Instant> until) {
 
-    /// @param more keys that are accepted beside `label`, `label!` and `until`
+    /// @param extraKeys keys that are accepted beside `label`, `label!` and `until`
     /// @throws HttpRefusal for an unreadable time; nothing is removed then
-    public static PruneFilters of(Query query, Instant now, String... more) throws HttpRefusal {
+    public static PruneFilters of(Query query, Instant now, String... extraKeys) throws HttpRefusal {
         List<String> accepted = new ArrayList<>(List.of("label", "label!", "until"));
-        accepted.addAll(List.of(more));
+        accepted.addAll(List.of(extraKeys));
         Filters filters = Filters.of(query, accepted);
         if (filters.all("until").size() > 1) {
             throw new HttpRefusal(400, "more than one until filter specified");

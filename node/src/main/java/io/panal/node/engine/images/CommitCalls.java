@@ -37,7 +37,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// `docker commit` and `docker import`.
 public final class CommitCalls {
     private static final Logger LOG = System.getLogger(CommitCalls.class.getName());
-    private static final Pattern OF_IMAGES = Pattern.compile(
+    private static final Pattern IMAGE_CONFIG_FIELDS = Pattern.compile(
             "(?i)Entrypoint|Cmd|Env|WorkingDir|User|StopSignal|ExposedPorts|Volumes|Labels|Healthcheck");
 
     private final ContainerServices host;
@@ -66,11 +66,11 @@ public final class CommitCalls {
         return ImageStore.UNNAMED + UUID.randomUUID();
     }
 
-    /// @param usual comment for the image if the request has none
-    private static Commit parseCommit(Call call, List<String> names, String usual) {
-        String said = call.query().text("comment") + call.query().text("message");
+    /// @param defaultComment comment for the image if the request has none
+    private static Commit parseCommit(Call call, List<String> names, String defaultComment) {
+        String comment = call.query().text("comment") + call.query().text("message");
         return new Commit(
-                said.isEmpty() ? usual : said,
+                comment.isEmpty() ? defaultComment : comment,
                 call.query().text("author"),
                 call.query().all("changes").stream()
                         .flatMap(String::lines)
@@ -80,7 +80,7 @@ public final class CommitCalls {
     }
 
     private void commit(Call call) throws IOException {
-        Stopwatch begin = Stopwatch.start();
+        Stopwatch stopwatch = Stopwatch.start();
         ContainerConfig settings = parseImageConfig(call);
         Container container = host.lookup().require(call.query().text("container"));
         List<String> names = storeNames(call.query().text("repo"), call.query().text("tag"));
@@ -92,12 +92,12 @@ public final class CommitCalls {
                 && tryPause(container.id());
         try {
             StoredImage image = parseCommit(call, names, "").fromContainer(host.containers(), container, configurations);
-            Map<String, String> facts = Map.of(
+            Map<String, String> attributes = Map.of(
                     "comment", call.query().text("comment"),
                     "imageID", image.configuration().id(),
                     "imageRef", ImageStore.isInternal(names.getFirst()) ? "" : ImageNames.shortName(names.getFirst()));
-            host.watch().publishLater(container, "commit", facts, Instant.now());
-            host.containers().actionTimes().recordDuration("commit", begin);
+            host.watch().publishLater(container, "commit", attributes, Instant.now());
+            host.containers().actionTimes().recordDuration("commit", stopwatch);
             ObjectNode node = JsonBodies.object();
             node.put("Id", image.configuration().id());
             JsonBodies.respondJson(call, 201, node);
@@ -114,7 +114,7 @@ public final class CommitCalls {
     private static ContainerConfig parseImageConfig(Call call) throws IOException {
         ObjectNode kept = JsonBodies.object();
         for (Map.Entry<String, JsonNode> field : JsonBodies.body(call).properties()) {
-            if (OF_IMAGES.matcher(field.getKey()).matches()) {
+            if (IMAGE_CONFIG_FIELDS.matcher(field.getKey()).matches()) {
                 kept.set(field.getKey(), field.getValue());
             }
         }

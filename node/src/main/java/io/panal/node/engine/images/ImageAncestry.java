@@ -21,32 +21,32 @@ import tools.jackson.databind.node.MissingNode;
 /// Images built with BuildKit have no parents, nor do the steps in its cache.
 final class ImageAncestry {
     /// Images by their history.
-    private final Map<String, ImageJson.NamedImage> images = new HashMap<>();
+    private final Map<String, ImageJson.NamedImage> imagesByHistory = new HashMap<>();
     /// For each image, a name for its history up to each step.
-    private final Map<String, List<String>> steps = new HashMap<>();
-    private final Set<String> parents = new HashSet<>();
+    private final Map<String, List<String>> historyDigestsById = new HashMap<>();
+    private final Set<String> parentIds = new HashSet<>();
 
-    private final Set<String> cached = new HashSet<>();
+    private final Set<String> buildKitImageIds = new HashSet<>();
     private final Map<String, ImageJson.NamedImage> imagesById = new HashMap<>();
     /// For each image, the id that its last commit has recorded, because several images can have one history.
     private final Map<String, String> recordedParents = new HashMap<>();
 
-    ImageAncestry(ImageStore store, List<ImageJson.NamedImage> all) throws ContainersException {
-        for (ImageJson.NamedImage each : all) {
-            JsonNode configuration = configuration(store, each);
+    ImageAncestry(ImageStore store, List<ImageJson.NamedImage> allImages) throws ContainersException {
+        for (ImageJson.NamedImage image : allImages) {
+            JsonNode configuration = configuration(store, image);
             JsonNode history = configuration.path("history");
-            imagesById.put(id(each), each);
-            recordedParents.put(id(each), configuration.path("parent").asString(""));
-            if (history.path(history.size() - 1).path("comment").asString("").equals(BuildHistory.CACHED)) {
-                cached.add(id(each));
+            imagesById.put(id(image), image);
+            recordedParents.put(id(image), configuration.path("parent").asString(""));
+            if (history.path(history.size() - 1).path("comment").asString("").equals(BuildHistory.BUILDKIT_COMMENT)) {
+                buildKitImageIds.add(id(image));
             }
             List<String> imageSteps = historyDigests(history);
-            steps.put(id(each), imageSteps);
+            historyDigestsById.put(id(image), imageSteps);
             if (!imageSteps.isEmpty()) {
-                images.putIfAbsent(imageSteps.getLast(), each);
+                imagesByHistory.putIfAbsent(imageSteps.getLast(), image);
             }
         }
-        all.forEach(each -> parent(each).map(ImageAncestry::id).ifPresent(parents::add));
+        allImages.forEach(image -> parent(image).map(ImageAncestry::id).ifPresent(parentIds::add));
     }
 
     private static String id(ImageJson.NamedImage image) {
@@ -77,7 +77,7 @@ final class ImageAncestry {
 
     /// Whether BuildKit created the image.
     boolean isFromBuildKit(ImageJson.NamedImage image) {
-        return cached.contains(id(image));
+        return buildKitImageIds.contains(id(image));
     }
 
     /// Returns the image after each step of a history, newest first; empty for steps whose image is not stored
@@ -85,7 +85,7 @@ final class ImageAncestry {
     List<Optional<ImageJson.NamedImage>> lineage(ImageJson.NamedImage image) {
         List<Optional<ImageJson.NamedImage>> line = new ArrayList<>();
         boolean isCached = isFromBuildKit(image);
-        for (String step : steps.getOrDefault(id(image), List.of()).reversed()) {
+        for (String step : historyDigestsById.getOrDefault(id(image), List.of()).reversed()) {
             Optional<ImageJson.NamedImage> ancestor = isCached ? Optional.empty() : ancestorAt(step, image);
             line.add(line.isEmpty() ? Optional.of(image) : ancestor);
         }
@@ -94,9 +94,9 @@ final class ImageAncestry {
 
     private Optional<ImageJson.NamedImage> ancestorAt(String step, ImageJson.NamedImage image) {
         String recorded = recordedParents.getOrDefault(id(image), "");
-        List<String> recordedSteps = steps.getOrDefault(recorded, List.of());
+        List<String> recordedSteps = historyDigestsById.getOrDefault(recorded, List.of());
         boolean isRecorded = !recordedSteps.isEmpty() && recordedSteps.getLast().equals(step);
-        return Optional.ofNullable(isRecorded ? imagesById.get(recorded) : images.get(step));
+        return Optional.ofNullable(isRecorded ? imagesById.get(recorded) : imagesByHistory.get(step));
     }
 
     Optional<ImageJson.NamedImage> parent(ImageJson.NamedImage image) {
@@ -105,6 +105,6 @@ final class ImageAncestry {
 
     /// Whether another image is based on this one.
     boolean hasChildren(ImageJson.NamedImage image) {
-        return parents.contains(id(image));
+        return parentIds.contains(id(image));
     }
 }

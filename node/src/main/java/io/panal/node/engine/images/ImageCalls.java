@@ -85,9 +85,9 @@ public final class ImageCalls {
     private void list(Call call) throws IOException {
         Filters filters = Filters.of(call.query(), FILTERS);
         List<String> requested = new ArrayList<>(filters.all("reference"));
-        ImageParameters.Listing asked = call.read(ImageParameters.Listing.class);
-        if (!asked.filter().isEmpty()) {
-            requested.add(asked.filter());
+        ImageParameters.Listing parameters = call.read(ImageParameters.Listing.class);
+        if (!parameters.filter().isEmpty()) {
+            requested.add(parameters.filter());
         }
         var patterns = new ImagePatterns(requested);
         List<ImageJson.NamedImage> listed = new ArrayList<>();
@@ -96,31 +96,31 @@ public final class ImageCalls {
         Instant until = PruneFilters.earliestUntil(filters, Instant.now()).orElse(Instant.MAX);
         Optional<Boolean> dangling = filters.flag("dangling");
         List<ImageJson.NamedImage> all = imageJson.all();
-        boolean isWhole = asked.all();
-        ImageAncestry ancestry = new ImageAncestry(store, isWhole ? all : List.of());
+        boolean includesIntermediate = parameters.all();
+        ImageAncestry ancestry = new ImageAncestry(store, includesIntermediate ? all : List.of());
         ImageUsers users = ImageUsers.of(containers);
-        SharedLayers shared = SharedLayers.of(asked.sharedSize() ? all : List.of());
-        for (ImageJson.NamedImage shown : all) {
-            boolean fits = filters.matchesLabels("label", shown.image().configuration().labels())
-                    && dangling.map(isDangling -> isDangling == shown.tags().isEmpty())
+        SharedLayers shared = SharedLayers.of(parameters.sharedSize() ? all : List.of());
+        for (ImageJson.NamedImage image : all) {
+            boolean matches = filters.matchesLabels("label", image.image().configuration().labels())
+                    && dangling.map(isDangling -> isDangling == image.tags().isEmpty())
                             .orElse(true)
-                    && (requested.isEmpty() || !shown.withMatchingNames(patterns).names().isEmpty());
-            Instant made = shown.image().createdAt();
-            boolean isBetween = made.isAfter(since) && made.isBefore(before) && made.isBefore(until);
-            boolean hidden = shown.isBuildStep() && (!isWhole || ancestry.isFromBuildKit(shown));
-            if (fits && isBetween && !hidden) {
-                listed.add(shown);
+                    && (requested.isEmpty() || !image.withMatchingNames(patterns).names().isEmpty());
+            Instant createdAt = image.image().createdAt();
+            boolean isBetween = createdAt.isAfter(since) && createdAt.isBefore(before) && createdAt.isBefore(until);
+            boolean hidden = image.isBuildStep() && (!includesIntermediate || ancestry.isFromBuildKit(image));
+            if (matches && isBetween && !hidden) {
+                listed.add(image);
             }
         }
-        JsonBodies.respondArray(call, listed, shown -> {
-            List<Container> containers = users.containersUsing(shown.image());
-            ObjectNode node = ImageJson.toListEntry(shown.withMatchingNames(patterns), containers.size(), ancestry.parent(shown));
-            node.set("Descriptor", manifests.targetDescriptor(shown.image()));
-            if (asked.manifests()) {
-                node.set("Manifests", manifests.manifestSummaries(shown.image(), containers));
+        JsonBodies.respondArray(call, listed, image -> {
+            List<Container> containers = users.containersUsing(image.image());
+            ObjectNode node = ImageJson.toListEntry(image.withMatchingNames(patterns), containers.size(), ancestry.parent(image));
+            node.set("Descriptor", manifests.targetDescriptor(image.image()));
+            if (parameters.manifests()) {
+                node.set("Manifests", manifests.manifestSummaries(image.image(), containers));
             }
-            if (asked.sharedSize()) {
-                node.put("SharedSize", shared.sharedBytesOf(shown.image()));
+            if (parameters.sharedSize()) {
+                node.put("SharedSize", shared.sharedBytesOf(image.image()));
             }
             LegacyImageJson.adaptListEntry(node, call.version());
             return node;
@@ -128,11 +128,11 @@ public final class ImageCalls {
     }
 
     private Stream<Instant> creationTimes(Filters filters, String key) throws IOException {
-        List<Instant> made = new ArrayList<>();
+        List<Instant> times = new ArrayList<>();
         for (String name : filters.all(key)) {
-            made.add(require(name).createdAt());
+            times.add(require(name).createdAt());
         }
-        return made.stream();
+        return times.stream();
     }
 
     private StoredImage require(String name) throws IOException {
@@ -141,25 +141,25 @@ public final class ImageCalls {
 
     private void inspect(Call call) throws IOException {
         String name = call.name("name");
-        ImageParameters.Inspection asked = call.read(ImageParameters.Inspection.class);
-        if (asked.manifests() && asked.platform().isPresent()) {
+        ImageParameters.Inspection parameters = call.read(ImageParameters.Inspection.class);
+        if (parameters.manifests() && parameters.platform().isPresent()) {
             throw new HttpRefusal(400, "conflicting options: manifests and platform options cannot both be set");
         }
-        ImageJson.NamedImage shown = imageJson.withAllNames(require(name));
-        if (asked.platform().isPresent()) {
+        ImageJson.NamedImage image = imageJson.withAllNames(require(name));
+        if (parameters.platform().isPresent()) {
             Platforms.check(
-                    RequestedPlatforms.toPlatform(asked.platform().get()),
-                    shown.image(),
-                    shown.tags().isEmpty() ? name : shown.tags().getFirst());
+                    RequestedPlatforms.toPlatform(parameters.platform().get()),
+                    image.image(),
+                    image.tags().isEmpty() ? name : image.tags().getFirst());
         }
-        JsonNode source = ConfigurationDocument.read(store.readConfigurationJson(shown.image()));
-        ObjectNode node = ImageJson.toInspectJson(shown, source, new ImageAncestry(store, imageJson.all()).parent(shown));
+        JsonNode source = ConfigurationDocument.read(store.readConfigurationJson(image.image()));
+        ObjectNode node = ImageJson.toInspectJson(image, source, new ImageAncestry(store, imageJson.all()).parent(image));
         // Where Docker shows a descriptor, its digest is the image's id. Here the id is the configuration's digest.
-        if (asked.manifests()) {
-            node.set("Descriptor", manifests.targetDescriptor(shown.image()));
+        if (parameters.manifests()) {
+            node.set("Descriptor", manifests.targetDescriptor(image.image()));
             node.set(
                     "Manifests",
-                    manifests.manifestSummaries(shown.image(), ImageUsers.of(containers).containersUsing(shown.image())));
+                    manifests.manifestSummaries(image.image(), ImageUsers.of(containers).containersUsing(image.image())));
         }
         LegacyImageJson.adaptInspectResponse(node, source.path("container_config"), call.version());
         JsonBodies.respondJson(call, 200, node);
@@ -167,13 +167,13 @@ public final class ImageCalls {
 
     private void history(Call call) throws IOException {
         String name = call.name("name");
-        ImageJson.NamedImage shown = imageJson.withAllNames(require(name));
+        ImageJson.NamedImage image = imageJson.withAllNames(require(name));
         RequestedPlatforms.require(
-                shown.image(),
+                image.image(),
                 ImageNames.familiar(name),
                 call.read(ImageParameters.History.class).platform().stream().toList());
-        JsonNode source = ConfigurationDocument.read(store.readConfigurationJson(shown.image()));
-        JsonBodies.respondJson(call, 200, ImageJson.history(shown, source, new ImageAncestry(store, imageJson.all()).lineage(shown)));
+        JsonNode source = ConfigurationDocument.read(store.readConfigurationJson(image.image()));
+        JsonBodies.respondJson(call, 200, ImageJson.history(image, source, new ImageAncestry(store, imageJson.all()).lineage(image)));
     }
 
     private void pullOrImport(Call call) throws IOException {
@@ -189,9 +189,9 @@ public final class ImageCalls {
         Platform platform = Platforms.requestedPlatform(call).orElse(Platform.ofHost());
         var lines = new ProgressLines(call.exchange());
         try {
-            for (Reference one : referencesToPull(name, RegistryCalls.credentials(call))) {
-                images.pull(new Puller.Order(one, RegistryCalls.credentials(call), platform), lines::accept);
-                publishEvent("pull", one.familiar(), one.familiarName());
+            for (Reference reference : referencesToPull(name, RegistryCalls.credentials(call))) {
+                images.pull(new Puller.Order(reference, RegistryCalls.credentials(call), platform), lines::accept);
+                publishEvent("pull", reference.familiar(), reference.familiarName());
             }
             lines.close();
         } catch (IOException failure) {
@@ -229,16 +229,16 @@ public final class ImageCalls {
 
     /// Without a tag, pushes all tags of the repository.
     private void push(Call call) throws IOException {
-        ImageParameters.Push asked = call.read(ImageParameters.Push.class);
-        Reference name = RegistryCalls.parseReference(call.name("name"), asked.tag());
+        ImageParameters.Push parameters = call.read(ImageParameters.Push.class);
+        Reference name = RegistryCalls.parseReference(call.name("name"), parameters.tag());
         boolean isOne = name.tag().isPresent() || name.digest().isPresent();
         Map<Reference, StoredImage> found = new LinkedHashMap<>();
-        for (Reference each : isOne ? List.of(name) : names.tagsOf(name)) {
-            Optional<StoredImage> image = store.find(each.storeName());
+        for (Reference candidate : isOne ? List.of(name) : names.tagsOf(name)) {
+            Optional<StoredImage> image = store.find(candidate.storeName());
             if (image.isPresent()) {
                 RequestedPlatforms.require(
-                        image.get(), each.familiar(), asked.platform().stream().toList());
-                found.put(each, image.get());
+                        image.get(), candidate.familiar(), parameters.platform().stream().toList());
+                found.put(candidate, image.get());
             }
         }
         var lines = new ProgressLines(call.exchange());
@@ -248,10 +248,10 @@ public final class ImageCalls {
             return;
         }
         try {
-            for (Map.Entry<Reference, StoredImage> each : found.entrySet()) {
-                Reference reference = each.getKey();
+            for (Map.Entry<Reference, StoredImage> entry : found.entrySet()) {
+                Reference reference = entry.getKey();
                 Descriptor pushed =
-                        images.push(reference, each.getValue(), RegistryCalls.credentials(call), lines::accept);
+                        images.push(reference, entry.getValue(), RegistryCalls.credentials(call), lines::accept);
                 lines.sendAux(JsonBodies.object()
                         .put("Tag", reference.selector())
                         .put("Digest", pushed.digest().toString())
@@ -266,13 +266,13 @@ public final class ImageCalls {
 
     /// Given a name, removes only this name, and the image with its last one; given an id, removes all names.
     private void remove(Call call) throws IOException {
-        String asked = call.name("name");
-        if (asked.isBlank()) {
+        String nameOrId = call.name("name");
+        if (nameOrId.isBlank()) {
             throw new HttpRefusal(400, "image name cannot be blank");
         }
-        ImageParameters.Removal order = call.read(ImageParameters.Removal.class);
-        boolean force = order.force();
-        Optional<Map.Entry<String, List<String>>> damaged = force ? names.findDamaged(asked) : Optional.empty();
+        ImageParameters.Removal parameters = call.read(ImageParameters.Removal.class);
+        boolean force = parameters.force();
+        Optional<Map.Entry<String, List<String>>> damaged = force ? names.findDamaged(nameOrId) : Optional.empty();
         if (damaged.isPresent()) {
             JsonBodies.respondJson(
                     call,
@@ -280,12 +280,12 @@ public final class ImageCalls {
                     deleteDamaged(damaged.get().getKey(), damaged.get().getValue()));
             return;
         }
-        StoredImage image = require(asked);
-        ImageJson.NamedImage shown = imageJson.withAllNames(image);
-        boolean byName = names.isName(asked);
-        boolean last = !byName || shown.tags().size() <= (asked.contains("@") ? 0 : 1);
-        RequestedPlatforms.require(image, ImageNames.familiar(asked), order.platforms());
-        if (!force && !order.platforms().isEmpty()) {
+        StoredImage image = require(nameOrId);
+        ImageJson.NamedImage namedImage = imageJson.withAllNames(image);
+        boolean byName = names.isName(nameOrId);
+        boolean isLastName = !byName || namedImage.tags().size() <= (nameOrId.contains("@") ? 0 : 1);
+        RequestedPlatforms.require(image, ImageNames.familiar(nameOrId), parameters.platforms());
+        if (!force && !parameters.platforms().isEmpty()) {
             throw new HttpRefusal(
                     409,
                     "Content will be removed from all images referencing this variant. Use --force to force delete.");
@@ -293,27 +293,27 @@ public final class ImageCalls {
         List<Container> users = ImageUsers.of(containers).containersUsing(image);
         Optional<Container> running =
                 users.stream().filter(user -> user.state().isRunning()).findFirst();
-        if (last && !users.isEmpty() && (!force || (!byName && running.isPresent()))) {
-            throw inUseError(asked, byName, image, running.orElse(users.getFirst()));
+        if (isLastName && !users.isEmpty() && (!force || (!byName && running.isPresent()))) {
+            throw inUseError(nameOrId, byName, image, running.orElse(users.getFirst()));
         }
-        if (!byName && shown.tags().size() > 1 && !force) {
+        if (!byName && namedImage.tags().size() > 1 && !force) {
             throw new HttpRefusal(
                     409,
                     "conflict: unable to delete %s (must be forced) - image is referenced in multiple repositories"
                             .formatted(shortId(image)));
         }
         ArrayNode deleted = JsonBodies.object().putArray("deleted");
-        if (last && running.isEmpty()) {
-            boolean isPruning = !order.noprune();
-            long _ = delete(shown, isPruning ? prunableParents(shown) : List.of(), deleted);
+        if (isLastName && running.isEmpty()) {
+            boolean isPruning = !parameters.noprune();
+            long _ = delete(namedImage, isPruning ? prunableParents(namedImage) : List.of(), deleted);
         } else {
-            Reference name = RegistryCalls.parseReference(asked);
-            if (last) {
+            Reference name = RegistryCalls.parseReference(nameOrId);
+            if (isLastName) {
                 // A running container keeps its image, without a name.
                 store.alias(name.storeName(), CommitCalls.newInternalName());
             }
             untag(image, name.storeName(), deleted);
-            for (String rest : orphanedDigestNames(shown.names(), name)) {
+            for (String rest : orphanedDigestNames(namedImage.names(), name)) {
                 untag(image, rest, deleted);
             }
         }
@@ -321,9 +321,9 @@ public final class ImageCalls {
     }
 
     /// Removes all names, because any of them would keep the damaged blobs, and a pull would use these again.
-    private ArrayNode deleteDamaged(String digest, List<String> itsNames) throws IOException {
+    private ArrayNode deleteDamaged(String digest, List<String> imageNames) throws IOException {
         ArrayNode deleted = JsonBodies.object().putArray("deleted");
-        for (String name : itsNames) {
+        for (String name : imageNames) {
             untag(digest, name, deleted);
         }
         deleted.addObject().put("Deleted", digest);
@@ -332,14 +332,14 @@ public final class ImageCalls {
     }
 
     /// The image's digest names in a repository, if its last tag there is removed.
-    private static List<String> orphanedDigestNames(List<String> names, Reference gone) {
+    private static List<String> orphanedDigestNames(List<String> names, Reference removedName) {
         List<String> others =
-                names.stream().filter(name -> !name.equals(gone.storeName())).toList();
-        boolean hasTag = others.stream().anyMatch(name -> name.startsWith(gone.name() + ":"));
-        return gone.digest().isPresent() || hasTag
+                names.stream().filter(name -> !name.equals(removedName.storeName())).toList();
+        boolean hasTag = others.stream().anyMatch(name -> name.startsWith(removedName.name() + ":"));
+        return removedName.digest().isPresent() || hasTag
                 ? List.of()
                 : others.stream()
-                        .filter(name -> name.startsWith(gone.name() + "@"))
+                        .filter(name -> name.startsWith(removedName.name() + "@"))
                         .toList();
     }
 
@@ -375,33 +375,33 @@ public final class ImageCalls {
     }
 
     /// @return size in bytes of the files that only this image has
-    private long delete(ImageJson.NamedImage shown, List<ImageJson.NamedImage> parents, ArrayNode deleted) throws IOException {
-        List<ImageJson.NamedImage> all = new ArrayList<>(List.of(shown));
+    private long delete(ImageJson.NamedImage image, List<ImageJson.NamedImage> parents, ArrayNode deleted) throws IOException {
+        List<ImageJson.NamedImage> all = new ArrayList<>(List.of(image));
         all.addAll(parents);
-        for (ImageJson.NamedImage each : all) {
-            String id = each.image().configuration().id();
-            for (String name : each.names()) {
-                untag(each.image(), name, deleted);
+        for (ImageJson.NamedImage target : all) {
+            String id = target.image().configuration().id();
+            for (String name : target.names()) {
+                untag(target.image(), name, deleted);
             }
             deleted.addObject().put("Deleted", id);
             publishEvent("delete", id, id);
         }
-        return shown.image().sizeBytes();
+        return image.image().sizeBytes();
     }
 
     private static String shortId(StoredImage image) {
         return image.configuration().id().replaceFirst("^sha256:", "").substring(0, 12);
     }
 
-    private static HttpRefusal inUseError(String asked, boolean byName, StoredImage image, Container user) {
-        String id = user.id().substring(0, 12);
+    private static HttpRefusal inUseError(String nameOrId, boolean byName, StoredImage image, Container container) {
+        String id = container.id().substring(0, 12);
         if (byName) {
             return new HttpRefusal(
                     409,
                     "conflict: unable to remove repository reference \"%s\" (must force) - container %s is using its referenced image %s"
-                            .formatted(asked, id, shortId(image)));
+                            .formatted(nameOrId, id, shortId(image)));
         }
-        String how = user.state().isRunning()
+        String how = container.state().isRunning()
                 ? "cannot be forced) - image is being used by running"
                 : "must be forced) - image is being used by stopped";
         return new HttpRefusal(409, "conflict: unable to delete %s (%s container %s".formatted(shortId(image), how, id));
@@ -417,17 +417,17 @@ public final class ImageCalls {
         ImageAncestry ancestry = new ImageAncestry(store, images);
         ImageUsers users = ImageUsers.of(containers);
         Set<String> needed = services.neededImageKeys();
-        for (ImageJson.NamedImage shown : images) {
+        for (ImageJson.NamedImage image : images) {
             // Images of steps belong to the build cache, or are removed with the final image.
-            boolean spare = !shown.isBuildStep()
-                    && (shown.tags().isEmpty() ? !ancestry.hasChildren(shown) : all)
-                    && users.containersUsing(shown.image()).isEmpty()
-                    && !isNeededByService(shown, needed);
-            if (spare
+            boolean isUnused = !image.isBuildStep()
+                    && (image.tags().isEmpty() ? !ancestry.hasChildren(image) : all)
+                    && users.containersUsing(image.image()).isEmpty()
+                    && !isNeededByService(image, needed);
+            if (isUnused
                     && filters.matches(
-                            shown.image().configuration().labels(),
-                            shown.image().createdAt())) {
-                reclaimed += delete(shown, prunableParents(shown), deleted);
+                            image.image().configuration().labels(),
+                            image.image().createdAt())) {
+                reclaimed += delete(image, prunableParents(image), deleted);
             }
         }
         events.publishPruned("image", reclaimed);
@@ -435,8 +435,8 @@ public final class ImageCalls {
         JsonBodies.respondJson(call, 200, node);
     }
 
-    private static boolean isNeededByService(ImageJson.NamedImage shown, Set<String> needed) {
-        return needed.contains(shown.image().digest())
-                || shown.names().stream().map(NeededImages::key).anyMatch(needed::contains);
+    private static boolean isNeededByService(ImageJson.NamedImage image, Set<String> needed) {
+        return needed.contains(image.image().digest())
+                || image.names().stream().map(NeededImages::key).anyMatch(needed::contains);
     }
 }

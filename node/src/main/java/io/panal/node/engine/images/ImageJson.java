@@ -95,23 +95,23 @@ public final class ImageJson {
     }
 
     /// An entry of `GET /images/json`.
-    public static ObjectNode toListEntry(NamedImage shown, long containers, Optional<NamedImage> parent) {
-        StoredImage image = shown.image();
+    public static ObjectNode toListEntry(NamedImage namedImage, long containers, Optional<NamedImage> parent) {
+        StoredImage image = namedImage.image();
         ObjectNode node = JsonBodies.object();
         node.put("Containers", containers);
         node.put("Created", image.createdAt().getEpochSecond());
         node.put("Id", image.configuration().id());
         node.set("Labels", labels(image.configuration()));
         node.put("ParentId", id(parent));
-        node.set("RepoDigests", Codec.JSON.tree(shown.digests()));
-        node.set("RepoTags", Codec.JSON.tree(shown.tags()));
+        node.set("RepoDigests", Codec.JSON.tree(namedImage.digests()));
+        node.set("RepoTags", Codec.JSON.tree(namedImage.tags()));
         node.put("SharedSize", -1);
         node.put("Size", image.sizeBytes());
         return node;
     }
 
     private static String id(Optional<NamedImage> image) {
-        return image.map(shown -> shown.image().configuration().id()).orElse("");
+        return image.map(namedImage -> namedImage.image().configuration().id()).orElse("");
     }
 
     private static JsonNode labels(ImageConfiguration image) {
@@ -119,13 +119,13 @@ public final class ImageJson {
     }
 
     /// `GET /images/X/json`.
-    static ObjectNode toInspectJson(NamedImage shown, JsonNode source, Optional<NamedImage> parent) {
-        StoredImage image = shown.image();
+    static ObjectNode toInspectJson(NamedImage namedImage, JsonNode source, Optional<NamedImage> parent) {
+        StoredImage image = namedImage.image();
         ImageConfiguration configuration = image.configuration();
         ObjectNode node = JsonBodies.object();
         node.put("Id", configuration.id());
-        node.set("RepoTags", Codec.JSON.tree(shown.tags()));
-        node.set("RepoDigests", Codec.JSON.tree(shown.digests()));
+        node.set("RepoTags", Codec.JSON.tree(namedImage.tags()));
+        node.set("RepoDigests", Codec.JSON.tree(namedImage.digests()));
         putIfNotEmpty(node, "Parent", id(parent));
         putIfNotEmpty(node, "Comment", comment(source));
         putIfNotEmpty(node, "Created", configuration.created());
@@ -170,7 +170,7 @@ public final class ImageJson {
         node.set("Entrypoint", Codec.JSON.tree(configuration.process().entrypoint()));
         node.put("WorkingDir", configuration.process().directory());
         node.set("Labels", labels(configuration));
-        node.remove(LegacyImageJson.OF_CONTAINERS);
+        node.remove(LegacyImageJson.CONTAINER_ONLY_FIELDS);
         List<String> empty = node.properties().stream()
                 .filter(entry -> isEmpty(entry.getValue()))
                 .map(Map.Entry::getKey)
@@ -188,23 +188,23 @@ public final class ImageJson {
 
     /// `GET /images/X/history`, newest first.
     ///
-    /// @param line images after each step, newest first
-    static ArrayNode history(NamedImage shown, JsonNode source, List<Optional<NamedImage>> line) {
-        StoredImage image = shown.image();
+    /// @param lineage images after each step, newest first
+    static ArrayNode history(NamedImage namedImage, JsonNode source, List<Optional<NamedImage>> lineage) {
+        StoredImage image = namedImage.image();
         List<JsonNode> steps =
                 new ArrayList<>(source.path("history").valueStream().toList());
         Deque<StoredImage.Layer> layers = new ArrayDeque<>(image.layers());
         ArrayNode list = JsonBodies.object().putArray("history");
         for (JsonNode step : steps.reversed()) {
-            Optional<NamedImage> made = list.size() < line.size() ? line.get(list.size()) : Optional.empty();
+            Optional<NamedImage> stepImage = list.size() < lineage.size() ? lineage.get(list.size()) : Optional.empty();
             ObjectNode node = list.addObject();
             node.put("Comment", step.path("comment").asString(""));
             node.put("Created", parseEpochSeconds(step.path("created").asString("")));
             node.put("CreatedBy", step.path("created_by").asString(""));
-            node.put("Id", made.isPresent() ? id(made) : "<missing>");
-            boolean bears = !step.path("empty_layer").asBoolean(false) && !layers.isEmpty();
-            node.put("Size", bears ? layers.removeLast().sizeBytes() : 0);
-            List<String> tags = made.map(NamedImage::tags).orElse(List.of());
+            node.put("Id", stepImage.isPresent() ? id(stepImage) : "<missing>");
+            boolean hasLayer = !step.path("empty_layer").asBoolean(false) && !layers.isEmpty();
+            node.put("Size", hasLayer ? layers.removeLast().sizeBytes() : 0);
+            List<String> tags = stepImage.map(NamedImage::tags).orElse(List.of());
             node.set("Tags", tags.isEmpty() ? Codec.JSON.tree(Optional.empty()) : Codec.JSON.tree(tags));
         }
         return list;

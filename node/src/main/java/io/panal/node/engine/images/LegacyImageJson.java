@@ -17,16 +17,16 @@ public final class LegacyImageJson {
     private static final int WITHOUT_STREAMS = 50;
     private static final int WITH_USERS = 51;
     private static final int WITHOUT_BLANKS = 52;
-    private static final List<String> TEXTS = List.of("User", "WorkingDir");
-    private static final List<String> LISTS = List.of("Cmd", "Entrypoint", "Env", "Labels", "OnBuild", "Volumes");
-    private static final List<String> TEXTS_OF_CONTAINERS = List.of("Domainname", "Hostname", "Image");
-    private static final List<String> SWITCHES_OF_CONTAINERS =
+    private static final List<String> EMPTY_STRING_FIELDS = List.of("User", "WorkingDir");
+    private static final List<String> NULL_BY_DEFAULT_FIELDS = List.of("Cmd", "Entrypoint", "Env", "Labels", "OnBuild", "Volumes");
+    private static final List<String> CONTAINER_STRING_FIELDS = List.of("Domainname", "Hostname", "Image");
+    private static final List<String> CONTAINER_BOOLEAN_FIELDS =
             List.of("AttachStderr", "AttachStdin", "AttachStdout", "OpenStdin", "StdinOnce", "Tty");
 
     /// Fields of `Config` that apply to containers, not to images.
-    static final List<String> OF_CONTAINERS = Stream.of(
-                    TEXTS_OF_CONTAINERS,
-                    SWITCHES_OF_CONTAINERS,
+    static final List<String> CONTAINER_ONLY_FIELDS = Stream.of(
+                    CONTAINER_STRING_FIELDS,
+                    CONTAINER_BOOLEAN_FIELDS,
                     List.of("MacAddress", "NetworkDisabled", "StopTimeout", "VolumeDriver"))
             .flatMap(List::stream)
             .toList();
@@ -54,8 +54,8 @@ public final class LegacyImageJson {
 
     /// Converts `GET /images/X/json`.
     ///
-    /// @param made what the image stores about the container that it was built in; may be missing
-    static void adaptInspectResponse(ObjectNode image, JsonNode made, ApiVersion version) {
+    /// @param containerConfig what the image stores about the container that it was built in; may be missing
+    static void adaptInspectResponse(ObjectNode image, JsonNode containerConfig, ApiVersion version) {
         addVirtualSize(image, version);
         if (!version.isAtLeast(WITH_DESCRIPTOR)) {
             image.remove("Descriptor");
@@ -73,18 +73,18 @@ public final class LegacyImageJson {
             // docker-compose 1 reads the image's volumes from it.
             ObjectNode container = image.putObject("ContainerConfig");
             addEmptyFields(container, version);
-            if (made instanceof ObjectNode known) {
+            if (containerConfig instanceof ObjectNode known) {
                 container.setAll(known);
             }
         }
     }
 
     private static void addEmptyFields(ObjectNode config, ApiVersion version) {
-        TEXTS.forEach(name -> putEmptyIfAbsent(config, name));
-        LISTS.stream().filter(name -> !config.has(name)).forEach(config::putNull);
+        EMPTY_STRING_FIELDS.forEach(name -> putEmptyIfAbsent(config, name));
+        NULL_BY_DEFAULT_FIELDS.stream().filter(name -> !config.has(name)).forEach(config::putNull);
         if (!version.isAtLeast(WITHOUT_STREAMS)) {
-            TEXTS_OF_CONTAINERS.forEach(name -> putEmptyIfAbsent(config, name));
-            SWITCHES_OF_CONTAINERS.forEach(name -> config.put(name, false));
+            CONTAINER_STRING_FIELDS.forEach(name -> putEmptyIfAbsent(config, name));
+            CONTAINER_BOOLEAN_FIELDS.forEach(name -> config.put(name, false));
         }
     }
 

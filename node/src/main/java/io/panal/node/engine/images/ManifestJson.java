@@ -20,8 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// Source of the names: Docker's Engine API 1.52, `OCIDescriptor` and `ImageManifestSummary`.
 public record ManifestJson(LocalImages images) {
-    private static final String KIND = "vnd.docker.reference.type";
-    private static final String SUBJECT = "vnd.docker.reference.digest";
+    private static final String REFERENCE_TYPE_ANNOTATION = "vnd.docker.reference.type";
+    private static final String REFERENCE_DIGEST_ANNOTATION = "vnd.docker.reference.digest";
 
     /// `Descriptor`: the document that the image's names refer to.
     ObjectNode targetDescriptor(StoredImage image) throws IOException {
@@ -68,21 +68,21 @@ public record ManifestJson(LocalImages images) {
         byte[] document = images.store().readAll(image.digest());
         Descriptor root = images.descriptor(image);
         if (Manifest.parse(document, root.mediaType()) instanceof Manifest.Index index) {
-            for (Descriptor each : index.manifests()) {
-                boolean isOwn = each.digest().toString().equals(manifest.digest());
-                ObjectNode node = addSummary(all, each, isOwn);
-                if (each.annotations().containsKey(SUBJECT)) {
+            for (Descriptor descriptor : index.manifests()) {
+                boolean isOwn = descriptor.digest().toString().equals(manifest.digest());
+                ObjectNode node = addSummary(all, descriptor, isOwn);
+                if (descriptor.annotations().containsKey(REFERENCE_DIGEST_ANNOTATION)) {
                     node.put(
                             "Kind",
-                            each.annotations().getOrDefault(KIND, "").startsWith("attestation")
+                            descriptor.annotations().getOrDefault(REFERENCE_TYPE_ANNOTATION, "").startsWith("attestation")
                                     ? "attestation"
                                     : "unknown");
                     node.putObject("AttestationData")
-                            .put("For", each.annotations().getOrDefault(SUBJECT, ""));
+                            .put("For", descriptor.annotations().getOrDefault(REFERENCE_DIGEST_ANNOTATION, ""));
                 } else if (isOwn) {
                     putStoredImageData(node, image, manifest, users);
                 } else {
-                    putImageData(node, each.platform().orElse(Platform.ofHost()), 0, 0);
+                    putImageData(node, descriptor.platform().orElse(Platform.ofHost()), 0, 0);
                 }
             }
         } else {
@@ -91,10 +91,10 @@ public record ManifestJson(LocalImages images) {
         return all;
     }
 
-    private static ObjectNode addSummary(ArrayNode all, Descriptor descriptor, boolean isHere) {
+    private static ObjectNode addSummary(ArrayNode all, Descriptor descriptor, boolean isAvailable) {
         ObjectNode node = all.addObject().put("ID", descriptor.digest().toString());
         node.set("Descriptor", toJson(descriptor));
-        node.put("Available", isHere);
+        node.put("Available", isAvailable);
         node.putObject("Size").put("Content", 0).put("Total", 0);
         return node;
     }

@@ -31,19 +31,19 @@ public final class Platforms {
 
     /// @throws HttpRefusal 404, after which Docker's client pulls the image again
     public static void check(Call call, StoredImage image, String name) throws HttpRefusal {
-        Optional<Platform> asked = requestedPlatform(call);
-        if (asked.isPresent()) {
-            check(asked.get(), image, name);
+        Optional<Platform> requested = requestedPlatform(call);
+        if (requested.isPresent()) {
+            check(requested.get(), image, name);
         }
     }
 
-    static void check(Platform asked, StoredImage image, String name) throws HttpRefusal {
+    static void check(Platform requested, StoredImage image, String name) throws HttpRefusal {
         Platform actual = of(image);
-        if (!actual.architecture().isEmpty() && !asked.canRun(actual)) {
+        if (!actual.architecture().isEmpty() && !requested.canRun(actual)) {
             throw new HttpRefusal(
                     404,
                     "image with reference %s was found but its platform (%s) does not match the specified platform (%s)"
-                            .formatted(ImageNames.familiar(name), actual, asked));
+                            .formatted(ImageNames.familiar(name), actual, requested));
         }
     }
 

@@ -113,17 +113,17 @@ public final class RegistryCalls {
     ///
     /// @param tag empty to leave the name as it is
     static Reference parseReference(String name, String tag) throws HttpRefusal {
-        Reference said = parseReference(name.endsWith(":") ? name.substring(0, name.length() - 1) : name);
+        Reference parsed = parseReference(name.endsWith(":") ? name.substring(0, name.length() - 1) : name);
         if (tag.isEmpty()) {
-            return said;
+            return parsed;
         }
         if (Digest.isDigest(tag)) {
-            return parseReference(said.name() + "@" + tag);
+            return parseReference(parsed.name() + "@" + tag);
         }
         if (!Reference.isTag(tag)) {
             throw new HttpRefusal(400, "invalid tag format");
         }
-        return new Reference(said.domain(), said.path(), Optional.of(tag), said.digest());
+        return new Reference(parsed.domain(), parsed.path(), Optional.of(tag), parsed.digest());
     }
 
     /// Reads a name that an image is to get.

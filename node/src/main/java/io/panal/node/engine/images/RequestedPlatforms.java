@@ -13,12 +13,12 @@ final class RequestedPlatforms {
     /// @param name the image's name for messages
     /// @throws HttpRefusal 404 with dockerd's message if the image has another platform
     static void require(StoredImage image, String name, Iterable<PlatformSpec> requested) throws HttpRefusal {
-        for (PlatformSpec each : requested) {
-            if (!toPlatform(each).canRun(platformOf(image))) {
+        for (PlatformSpec spec : requested) {
+            if (!toPlatform(spec).canRun(platformOf(image))) {
                 throw new HttpRefusal(
                         404,
                         "image with reference %s was found but does not provide the specified platform (%s)"
-                                .formatted(name, each));
+                                .formatted(name, spec));
             }
         }
     }
@@ -38,11 +38,11 @@ final class RequestedPlatforms {
 
     /// @throws HttpRefusal 400 for more than one platform: API versions before 1.52 do not have that, and this host
     ///   stores only one
-    static void rejectMultiple(List<PlatformSpec> requested, boolean isKnown) throws HttpRefusal {
+    static void rejectMultiple(List<PlatformSpec> requested, boolean apiSupportsMultiple) throws HttpRefusal {
         if (requested.size() > 1) {
             throw new HttpRefusal(
                     400,
-                    isKnown
+                    apiSupportsMultiple
                             ? "multi-platform images are not supported: specify one platform"
                             : "multiple platform parameters not supported");
         }

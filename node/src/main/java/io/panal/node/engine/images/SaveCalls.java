@@ -33,7 +33,7 @@ import java.util.Set;
 
 /// `docker save` and `docker load`.
 public final class SaveCalls {
-    private static final int WITH_SEVERAL = 52;
+    private static final int WITH_MULTIPLE_PLATFORMS = 52;
 
     private final ImageStore store;
     private final ImageNames names;
@@ -76,48 +76,48 @@ public final class SaveCalls {
         }
     }
 
-    private void save(Call call, List<String> asked) throws IOException {
+    private void save(Call call, List<String> requestedNames) throws IOException {
         call.exchange().allowHalfClose();
-        ImageSelection chosen = new ImageSelection();
-        for (String text : asked) {
-            select(chosen, text);
+        ImageSelection selection = new ImageSelection();
+        for (String text : requestedNames) {
+            select(selection, text);
         }
-        List<ArchiveSave.TaggedImage> images = chosen.all();
+        List<ArchiveSave.TaggedImage> images = selection.all();
         List<PlatformSpec> platforms = platforms(call);
-        for (ArchiveSave.TaggedImage one : images) {
-            String name = one.tags().isEmpty()
-                    ? one.image().configuration().id()
-                    : one.tags().getFirst().familiar();
-            RequestedPlatforms.require(one.image(), name, platforms);
+        for (ArchiveSave.TaggedImage tagged : images) {
+            String name = tagged.tags().isEmpty()
+                    ? tagged.image().configuration().id()
+                    : tagged.tags().getFirst().familiar();
+            RequestedPlatforms.require(tagged.image(), name, platforms);
         }
         try (OutputStream out = call.exchange().stream(200, "application/x-tar")) {
             ArchiveSave.save(store, images, out);
         }
-        for (ArchiveSave.TaggedImage one : images) {
-            String id = one.image().configuration().id();
+        for (ArchiveSave.TaggedImage tagged : images) {
+            String id = tagged.image().configuration().id();
             events.publishLocal("image", "save", id, Map.of("name", id), Instant.now());
         }
     }
 
     private static List<PlatformSpec> platforms(Call call) throws HttpRefusal {
         List<PlatformSpec> platforms = call.read(ImageParameters.Archive.class).platforms();
-        RequestedPlatforms.rejectMultiple(platforms, call.version().isAtLeast(WITH_SEVERAL));
+        RequestedPlatforms.rejectMultiple(platforms, call.version().isAtLeast(WITH_MULTIPLE_PLATFORMS));
         return platforms;
     }
 
     /// A name without a tag means all tags of its repository; an id or digest means the image without tags.
-    private void select(ImageSelection chosen, String text) throws IOException {
-        Optional<Reference> reference = tryParseReference(text);
-        boolean every = reference.isPresent()
+    private void select(ImageSelection selection, String nameOrId) throws IOException {
+        Optional<Reference> reference = tryParseReference(nameOrId);
+        boolean isWholeRepository = reference.isPresent()
                 && reference.get().tag().isEmpty()
                 && reference.get().digest().isEmpty();
-        List<Reference> tags = every ? names.tagsOf(reference.get()) : List.of();
+        List<Reference> tags = isWholeRepository ? names.tagsOf(reference.get()) : List.of();
         for (Reference tag : tags) {
-            chosen.add(names.require(tag.toString()), Optional.of(tag));
+            selection.add(names.require(tag.toString()), Optional.of(tag));
         }
         if (tags.isEmpty()) {
-            StoredImage image = names.find(text).orElseThrow(() -> new HttpRefusal(404, "No such image: " + text));
-            chosen.add(
+            StoredImage image = names.find(nameOrId).orElseThrow(() -> new HttpRefusal(404, "No such image: " + nameOrId));
+            selection.add(
                     image,
                     reference.filter(
                             name -> name.tag().isPresent() && name.digest().isEmpty()));
@@ -136,14 +136,14 @@ public final class SaveCalls {
     }
 
     private void load(Call call) throws IOException {
-        List<PlatformSpec> asked = platforms(call);
-        Platform platform = asked.isEmpty() ? Platform.ofHost() : RequestedPlatforms.toPlatform(asked.getFirst());
+        List<PlatformSpec> requestedPlatforms = platforms(call);
+        Platform platform = requestedPlatforms.isEmpty() ? Platform.ofHost() : RequestedPlatforms.toPlatform(requestedPlatforms.getFirst());
         var lines = new ProgressLines(call.exchange());
         try (UploadedArchive scratch = uploads.createEmpty();
                 PlainArchive archive = PlainArchive.of(call.exchange().body())) {
             for (ArchiveLoad.LoadedImage loaded : ArchiveLoad.load(store, archive, scratch.archive(), platform)) {
                 String id = loaded.image().configuration().id();
-                RequestedPlatforms.require(loaded.image(), id, asked);
+                RequestedPlatforms.require(loaded.image(), id, requestedPlatforms);
                 for (Reference tag : loaded.tags()) {
                     lines.sendText("Loaded image: %s\n".formatted(tag.familiar()));
                 }

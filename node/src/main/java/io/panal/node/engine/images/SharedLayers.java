@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 public record SharedLayers(Map<StoredImage.Layer, Long> counts) {
     public static SharedLayers of(List<ImageJson.NamedImage> images) {
         return new SharedLayers(images.stream()
-                .flatMap(shown -> shown.image().layers().stream().distinct())
+                .flatMap(image -> image.image().layers().stream().distinct())
                 .collect(Collectors.groupingBy(layer -> layer, Collectors.counting())));
     }
 

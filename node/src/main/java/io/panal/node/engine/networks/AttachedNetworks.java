@@ -33,12 +33,12 @@ import tools.jackson.databind.node.ObjectNode;
 /// The networks of a container, as `docker inspect` shows them.
 public final class AttachedNetworks {
     private static final Logger LOG = System.getLogger(AttachedNetworks.class.getName());
-    private static final String GATEWAY = "docker_gwbridge";
+    private static final String GATEWAY_NETWORK = "docker_gwbridge";
 
     private final ContainerNetworks networks;
     private final Swarm swarm;
     /// Names by id, cached: a network keeps its name, and reading the state costs a round trip between managers.
-    private final Map<String, String> names = new ConcurrentHashMap<>();
+    private final Map<String, String> namesById = new ConcurrentHashMap<>();
 
     public AttachedNetworks(ContainerNetworks networks, Swarm swarm) {
         this.networks = networks;
@@ -53,7 +53,7 @@ public final class AttachedNetworks {
         List<Sandbox.Endpoint> endpoints = container.state().isRunning() ? networks.endpoints(container) : List.of();
         Map<String, Sandbox.Endpoint> named = new LinkedHashMap<>();
         for (Sandbox.Endpoint endpoint : endpoints) {
-            if (!endpoint.networkId().equals(GATEWAY)) {
+            if (!endpoint.networkId().equals(GATEWAY_NETWORK)) {
                 String known = names.get(endpoint.networkId());
                 named.put(known == null ? networkName(endpoint.networkId()) : known, endpoint);
             } else if (endpoints.size() == 1) {
@@ -69,17 +69,17 @@ public final class AttachedNetworks {
         if (local.isPresent()) {
             return local.get().name();
         }
-        Optional<String> carried = networks.attachments().network(id).map(NetworkOrders.Overlay::name);
-        if (carried.isPresent()) {
-            return carried.get();
+        Optional<String> overlayName = networks.attachments().network(id).map(NetworkOrders.Overlay::name);
+        if (overlayName.isPresent()) {
+            return overlayName.get();
         }
-        String known = names.get(id);
-        if (known != null) {
-            return known;
+        String cached = namesById.get(id);
+        if (cached != null) {
+            return cached;
         }
         Optional<String> name = view().flatMap(state -> state.networks().find(new Id<>(id)))
                 .map(network -> network.spec().name());
-        name.ifPresent(given -> names.put(id, given));
+        name.ifPresent(resolved -> namesById.put(id, resolved));
         return name.orElse(id);
     }
 
@@ -99,16 +99,16 @@ public final class AttachedNetworks {
     /// A worker cannot check names of the swarm's networks; it accepts them until a manager answers.
     ///
     /// @throws HttpRefusal if there is none
-    String requireNetworkName(String text) throws IOException {
-        Optional<String> here = networks.findLocal(text).map(LocalNetwork::name);
+    String requireNetworkName(String nameOrId) throws IOException {
+        Optional<String> here = networks.findLocal(nameOrId).map(LocalNetwork::name);
         Optional<String> known = here.or(() -> networks.attachments()
-                .network(text)
+                .network(nameOrId)
                 .map(NetworkOrders.Overlay::name)
-                .or(() -> findSwarmNetworkName(text)));
+                .or(() -> findSwarmNetworkName(nameOrId)));
         if (known.isEmpty() && !(swarm.standing() instanceof SwarmStanding.Worker)) {
-            throw new HttpRefusal(404, "network %s not found".formatted(text));
+            throw new HttpRefusal(404, "network %s not found".formatted(nameOrId));
         }
-        return known.orElse(text);
+        return known.orElse(nameOrId);
     }
 
     /// Finds a network of this host or of the swarm by its name; empty unless compose has created it.
@@ -140,53 +140,53 @@ public final class AttachedNetworks {
     /// Returns `NetworkSettings.Networks`; for a container without addresses, the settings that its user asked
     /// for.
     public ObjectNode toJson(Container container, ContainerDetails details) {
-        ObjectNode shown = JsonBodies.object();
+        ObjectNode json = JsonBodies.object();
         Map<String, Sandbox.Endpoint> attached = endpointsOf(container);
-        for (EndpointSettings asked : details.endpoints()) {
-            putUserEndpoint(shown.putObject(asked.network()), container, asked, attached.get(asked.network()));
+        for (EndpointSettings settings : details.endpoints()) {
+            putUserEndpoint(json.putObject(settings.network()), container, settings, attached.get(settings.network()));
         }
         for (Owner.OfTask.Network network : details.taskNetworks()) {
-            putTaskEndpoint(shown.putObject(network.name()), container, network, attached.get(network.name()));
+            putTaskEndpoint(json.putObject(network.name()), container, network, attached.get(network.name()));
         }
         attached.forEach((name, endpoint) -> {
-            if (!shown.has(name)) {
-                putEndpointFields(shown.putObject(name), container, Optional.of(endpoint), name);
+            if (!json.has(name)) {
+                putEndpointFields(json.putObject(name), container, Optional.of(endpoint), name);
             }
         });
         // A task without networks uses the tasks' bridge to reach outside, which counts as the default network.
-        if (details.isOfTask() && shown.path(LocalNetwork.DEFAULT) instanceof ObjectNode bridge) {
+        if (details.isOfTask() && json.path(LocalNetwork.DEFAULT) instanceof ObjectNode bridge) {
             bridge.put("NetworkID", NetworkIds.fromName(LocalNetwork.DEFAULT));
         }
         String mode = details.networkMode();
         boolean isOfHost = mode.equals("host") || (mode.equals("none") && details.isOfUser());
-        if (shown.isEmpty() && isOfHost) {
-            putEndpointFields(shown.putObject(mode), container, Optional.empty(), mode);
+        if (json.isEmpty() && isOfHost) {
+            putEndpointFields(json.putObject(mode), container, Optional.empty(), mode);
         }
-        return shown;
+        return json;
     }
 
     private void putUserEndpoint(
-            ObjectNode node, Container container, EndpointSettings asked, Sandbox.@Nullable Endpoint endpoint) {
-        putEndpointFields(node, container, Optional.ofNullable(endpoint), asked.network());
-        networks.local().find(asked.network()).ifPresent(network -> node.put("NetworkID", network.id()));
+            ObjectNode node, Container container, EndpointSettings settings, Sandbox.@Nullable Endpoint endpoint) {
+        putEndpointFields(node, container, Optional.ofNullable(endpoint), settings.network());
+        networks.local().find(settings.network()).ifPresent(network -> node.put("NetworkID", network.id()));
         if (endpoint == null) {
-            node.put("MacAddress", asked.mac());
+            node.put("MacAddress", settings.mac());
         }
-        if (!asked.asked().links().isEmpty()) {
-            node.set("Links", Codec.JSON.tree(asked.asked().links()));
+        if (!settings.asked().links().isEmpty()) {
+            node.set("Links", Codec.JSON.tree(settings.asked().links()));
         }
-        asked.asked().ipamConfig().ifPresent(wish -> node.set("IPAMConfig", Codec.JSON.tree(wish)));
+        settings.asked().ipamConfig().ifPresent(ipamConfig -> node.set("IPAMConfig", Codec.JSON.tree(ipamConfig)));
         String hostname = container.plan().host().names().hostname();
-        List<String> names = asked.dnsNames(container.id(), container.plan().name(), hostname);
-        if (!asked.asked().aliases().isEmpty()) {
-            node.set("Aliases", Codec.JSON.tree(asked.asked().aliases()));
+        List<String> names = settings.dnsNames(container.id(), container.plan().name(), hostname);
+        if (!settings.asked().aliases().isEmpty()) {
+            node.set("Aliases", Codec.JSON.tree(settings.asked().aliases()));
         }
         if (!names.isEmpty()) {
             node.set("DNSNames", Codec.JSON.tree(names));
         }
-        node.put("GwPriority", asked.asked().gwPriority());
-        if (!asked.asked().driverOpts().isEmpty()) {
-            node.set("DriverOpts", Codec.JSON.tree(asked.asked().driverOpts()));
+        node.put("GwPriority", settings.asked().gwPriority());
+        if (!settings.asked().driverOpts().isEmpty()) {
+            node.set("DriverOpts", Codec.JSON.tree(settings.asked().driverOpts()));
         }
     }
 

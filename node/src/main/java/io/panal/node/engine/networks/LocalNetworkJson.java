@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class LocalNetworkJson {
     private LocalNetworkJson() {}
 
-    static ObjectNode toJson(LocalNetwork network, ObjectNode users) {
+    static ObjectNode toJson(LocalNetwork network, ObjectNode containers) {
         ObjectNode node = commonFields(network.name(), network.id(), network.driver());
         node.set("Created", Codec.JSON.tree(network.createdAt()));
         node.put("EnableIPv4", !network.kind().withoutIpv4());
@@ -36,22 +36,22 @@ final class LocalNetworkJson {
         network.unusedSubnets().forEach(subnet -> putSubnet(config.addObject(), subnet));
         node.put("Internal", network.kind().internal());
         node.put("Attachable", network.kind().attachable());
-        node.set("Containers", users);
+        node.set("Containers", containers);
         node.set("Options", Codec.JSON.tree(network.options()));
         node.set("Labels", Codec.JSON.tree(network.labels()));
         return node;
     }
 
     /// `Status` since API 1.52: how many addresses of each subnet are in use.
-    static ObjectNode status(List<SubnetUsage> rooms) {
+    static ObjectNode status(List<SubnetUsage> usages) {
         ObjectNode status = JsonBodies.object();
         ObjectNode addresses = status.putObject("IPAM");
-        for (SubnetUsage room : rooms) {
+        for (SubnetUsage usage : usages) {
             addresses
                     .withObjectProperty("Subnets")
-                    .putObject(room.subnet())
-                    .put("IPsInUse", room.taken())
-                    .put("DynamicIPsAvailable", room.free());
+                    .putObject(usage.subnet())
+                    .put("IPsInUse", usage.taken())
+                    .put("DynamicIPsAvailable", usage.free());
         }
         return status;
     }
@@ -97,16 +97,16 @@ final class LocalNetworkJson {
         return node;
     }
 
-    static ObjectNode toJson(BuiltInNetworks.BuiltInNetwork network, ObjectNode users, LocalNetworks local) throws IOException {
+    static ObjectNode toJson(BuiltInNetworks.BuiltInNetwork network, ObjectNode containers, LocalNetworks local) throws IOException {
         ObjectNode node = commonFields(network.name(), network.id(), network.driver());
-        node.set("Containers", users);
-        Optional<Cidr> outside =
+        node.set("Containers", containers);
+        Optional<Cidr> gateway =
                 network.name().equals(BuiltInNetworks.GATEWAY) ? local.gatewayAddress() : Optional.empty();
-        if (outside.isPresent()) {
+        if (gateway.isPresent()) {
             ObjectNode config =
                     node.withObjectProperty("IPAM").withArrayProperty("Config").addObject();
-            config.put("Subnet", outside.get().network().toString());
-            config.put("Gateway", Cidr.formatAddress(outside.get().address()));
+            config.put("Subnet", gateway.get().network().toString());
+            config.put("Gateway", Cidr.formatAddress(gateway.get().address()));
             ObjectNode options = node.withObjectProperty("Options");
             options.put("com.docker.network.bridge.enable_icc", "false");
             options.put("com.docker.network.bridge.enable_ip_masquerade", "true");

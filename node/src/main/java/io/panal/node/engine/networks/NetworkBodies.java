@@ -7,8 +7,8 @@ import java.util.List;
 
 /// Checks the body of `POST /networks/create`.
 final class NetworkBodies {
-    private static final List<String> NONE_TO_MAKE = List.of("host", "null");
-    private static final List<String> OF_HOST = List.of("macvlan", "ipvlan");
+    private static final List<String> SINGLE_INSTANCE_DRIVERS = List.of("host", "null");
+    private static final List<String> HOST_INTERFACE_DRIVERS = List.of("macvlan", "ipvlan");
 
     private NetworkBodies() {}
 
@@ -43,10 +43,10 @@ final class NetworkBodies {
     }
 
     private static void rejectUnsupportedDriver(String driver) throws HttpRefusal {
-        if (NONE_TO_MAKE.contains(driver)) {
+        if (SINGLE_INSTANCE_DRIVERS.contains(driver)) {
             throw new HttpRefusal(403, "only one instance of \"%s\" network is allowed".formatted(driver));
         }
-        if (!driver.isEmpty() && !driver.equals("bridge") && !OF_HOST.contains(driver)) {
+        if (!driver.isEmpty() && !driver.equals("bridge") && !HOST_INTERFACE_DRIVERS.contains(driver)) {
             throw new HttpRefusal(404, "plugin \"%s\" not found".formatted(driver));
         }
     }

@@ -84,11 +84,11 @@ public final class NetworkCalls {
     }
 
     /// Finds a network of this host, including the default one, but none of the swarm.
-    private Optional<LocalNetwork> findLocal(String text) throws IOException {
-        if (text.equals(LocalNetwork.DEFAULT)) {
+    private Optional<LocalNetwork> findLocal(String nameOrId) throws IOException {
+        if (nameOrId.equals(LocalNetwork.DEFAULT)) {
             return Optional.of(local.defaultNetwork());
         }
-        return local.find(text);
+        return local.find(nameOrId);
     }
 
     private ObjectNode attachedContainers(String network) {
@@ -97,11 +97,11 @@ public final class NetworkCalls {
 
     /// The containers of this host on a network, with their addresses. The endpoint's own network id decides,
     /// because a removed network with the same name may still have tasks that are ending.
-    private ObjectNode attachedContainers(Predicate<Sandbox.Endpoint> right, String network) {
+    private ObjectNode attachedContainers(Predicate<Sandbox.Endpoint> filter, String network) {
         ObjectNode users = JsonBodies.object();
         for (Container container : containers.list()) {
             Sandbox.Endpoint endpoint = attached.endpointsOf(container).get(network);
-            if (endpoint != null && right.test(endpoint)) {
+            if (endpoint != null && filter.test(endpoint)) {
                 ObjectNode user = users.putObject(container.id());
                 user.put("Name", container.plan().name());
                 user.put("EndpointID", ContainerNetworks.endpointId(container.id(), network));
@@ -181,12 +181,12 @@ public final class NetworkCalls {
             localJson = findLocal(name).map(network -> toJson(network, hasStatus));
         }
         Optional<View> view = view();
-        Optional<Network> shared = view.flatMap(state -> Lookup.findNetwork(state, name));
-        Optional<Network> known = view.isPresent() ? Optional.empty() : findJoinedNetwork(name);
-        boolean ownFirst =
-                localJson.isPresent() && shared.map(Network::isPredefined).orElse(true);
-        if (view.isPresent() && shared.isPresent() && !scope.equals("local") && !(ownFirst && scope.isEmpty())) {
-            Network network = shared.get();
+        Optional<Network> swarmNetwork = view.flatMap(state -> Lookup.findNetwork(state, name));
+        Optional<Network> joinedNetwork = view.isPresent() ? Optional.empty() : findJoinedNetwork(name);
+        boolean prefersLocal =
+                localJson.isPresent() && swarmNetwork.map(Network::isPredefined).orElse(true);
+        if (view.isPresent() && swarmNetwork.isPresent() && !scope.equals("local") && !(prefersLocal && scope.isEmpty())) {
+            Network network = swarmNetwork.get();
             ObjectNode users = attachedContainers(
                     endpoint -> endpoint.networkId().equals(network.id().value()),
                     network.spec().name());
@@ -199,9 +199,9 @@ public final class NetworkCalls {
             JsonBodies.respondJson(call, 200, node);
         } else if (localJson.isPresent() && !scope.equals("swarm")) {
             JsonBodies.respondJson(call, 200, localJson.get());
-        } else if (known.isPresent() && !scope.equals("local")) {
-            ObjectNode node = ApiJson.network(known.get());
-            node.set("Containers", attachedContainers(known.get().spec().name()));
+        } else if (joinedNetwork.isPresent() && !scope.equals("local")) {
+            ObjectNode node = ApiJson.network(joinedNetwork.get());
+            node.set("Containers", attachedContainers(joinedNetwork.get().spec().name()));
             JsonBodies.respondJson(call, 200, node);
         } else {
             throw new HttpRefusal(404, "network %s not found".formatted(name));
@@ -224,11 +224,11 @@ public final class NetworkCalls {
         String name = body.name();
         String driver = body.driver();
         String scope = body.scope();
-        boolean shared = driver.equals("overlay") || scope.equals("swarm");
+        boolean isSwarmScoped = driver.equals("overlay") || scope.equals("swarm");
         // `default` is the network mode that stands for the default network.
         if (name.equals("default")
                 || BuiltInNetworks.findPredefinedName(name)
-                        .filter(builtInName -> shared || !builtInName.equals(BuiltInNetworks.GATEWAY))
+                        .filter(builtInName -> isSwarmScoped || !builtInName.equals(BuiltInNetworks.GATEWAY))
                         .isPresent()) {
             throw new HttpRefusal(403, "operation is not permitted on predefined %s network ".formatted(name));
         }
@@ -236,13 +236,13 @@ public final class NetworkCalls {
         if (!SCOPES.contains(scope)) {
             throw new HttpRefusal(400, "invalid scope %s: use swarm or local".formatted(scope));
         }
-        if (shared && scope.equals("local")) {
+        if (isSwarmScoped && scope.equals("local")) {
             throw new HttpRefusal(403, "cannot downgrade network scope for overlay networks");
         }
         if (local.list().stream().anyMatch(network -> network.name().equals(name))) {
             throw new HttpRefusal(409, "network with name %s already exists".formatted(name));
         }
-        if (!shared && !scope.equals("global")) {
+        if (!isSwarmScoped && !scope.equals("global")) {
             createLocal(call, read);
             return;
         }
@@ -267,12 +267,12 @@ public final class NetworkCalls {
         if (view.isPresent() && view.get().networkNamed(request.name()).isPresent()) {
             throw new HttpRefusal(409, "network with name %s already exists".formatted(request.name()));
         }
-        LocalNetwork made = local.create(request);
-        publishEvent(made, "create");
+        LocalNetwork network = local.create(request);
+        publishEvent(network, "create");
         ObjectNode node = JsonBodies.object();
-        node.put("Id", made.id());
+        node.put("Id", network.id());
         List<String> warnings = new ArrayList<>(read.warnings());
-        warnings.addAll(made.warnings());
+        warnings.addAll(network.warnings());
         node.put("Warning", String.join(" ", warnings));
         JsonBodies.respondJson(call, 201, node);
     }
@@ -324,11 +324,11 @@ public final class NetworkCalls {
     private void prune(Call call) throws IOException {
         PruneFilters filters = PruneFilters.of(call.query(), Instant.now());
         ObjectNode node = JsonBodies.object();
-        ArrayNode gone = node.putArray("NetworksDeleted");
+        ArrayNode deleted = node.putArray("NetworksDeleted");
         for (LocalNetwork network : local.list()) {
             if (!network.isDefault() && !local.isUsed(network) && filters.matches(network.labels(), network.createdAt())) {
                 removeLocal(network);
-                gone.add(network.name());
+                deleted.add(network.name());
             }
         }
         Optional<View> view = view();
@@ -339,12 +339,12 @@ public final class NetworkCalls {
                         && ClusterNetworkCalls.isListed(network)
                         && filters.matches(network.spec().labels(), network.meta().createdAt())
                         && swarm.submit(new Command.RemoveNetwork(network.id())) instanceof Response.Done) {
-                    gone.add(network.spec().name());
+                    deleted.add(network.spec().name());
                 }
             }
         }
         events.publishPruned("network", 0);
-        if (gone.isEmpty()) {
+        if (deleted.isEmpty()) {
             node.putNull("NetworksDeleted");
         }
         JsonBodies.respondJson(call, 200, node);

@@ -64,7 +64,7 @@ public final class NetworkConnections {
                     "container cannot be connected to multiple networks with one of the networks in private (none) mode");
         }
         String network = attached.requireNetworkName(name);
-        EndpointConfig requested = body.endpointConfig().orElse(EndpointConfig.USUAL);
+        EndpointConfig requested = body.endpointConfig().orElse(EndpointConfig.DEFAULT);
         EndpointConfig settings =
                 requested.hasNoSettings() ? findInheritedSettings(id, network).orElse(requested) : requested;
         UnsupportedCombinations.validateMac(settings.macAddress());
@@ -87,9 +87,9 @@ public final class NetworkConnections {
     }
 
     /// Returns the container's settings on the network that compose has replaced by this one.
-    private Optional<EndpointConfig> findInheritedSettings(String id, String network) throws IOException {
+    private Optional<EndpointConfig> findInheritedSettings(String containerId, String network) throws IOException {
         Optional<EndpointConfig> previous = attached.findComposeNetwork(network)
-                .flatMap(replacement -> composeEndpoints.findPrevious(id, replacement));
+                .flatMap(replacement -> composeEndpoints.findPrevious(containerId, replacement));
         Optional<LocalNetwork> local = networks.findLocal(network);
         if (previous.isEmpty() || local.isEmpty()) {
             return previous;
@@ -136,13 +136,13 @@ public final class NetworkConnections {
 
     private void disconnect(Call call) throws IOException {
         DisconnectContainer body = JsonBodies.read(call, DisconnectContainer.class);
-        String who = body.container();
+        String containerName = body.container();
         String name = call.name("name");
         rejectHostNetwork(name);
-        if (body.force() && containers.find(who).or(() -> containers.findByName(who)).isEmpty()) {
-            throw new HttpRefusal(404, "endpoint %s not found".formatted(who));
+        if (body.force() && containers.find(containerName).or(() -> containers.findByName(containerName)).isEmpty()) {
+            throw new HttpRefusal(404, "endpoint %s not found".formatted(containerName));
         }
-        Container found = lookup.require(who);
+        Container found = lookup.require(containerName);
         String id = found.id();
         if (name.equals("none") && ContainerDetails.of(found).networkMode().equals("none")) {
             throw new HttpRefusal(

@@ -55,22 +55,22 @@ public final class NetworkHealthCalls {
     /// A node, and the question to it.
     private record NodeCheck(String id, String hostname, Callable<NetworkHealth> check) {}
 
-    private void checkNodes(Call call, boolean mending) throws IOException, InterruptedException {
+    private void checkNodes(Call call, boolean repair) throws IOException, InterruptedException {
         List<String> requested = Filters.of(call.query(), List.of("node")).all("node");
         // Uses this manager's own copy, because the check is most useful when there is no leader.
         Optional<View> state = swarm.localView();
         ObjectNode response = JsonBodies.object();
         response.put("Scope", state.isPresent() ? "swarm" : "node");
         ArrayNode nodes = response.putArray("Nodes");
-        List<NodeCheck> asked =
-                state.isPresent() ? swarmChecks(state.get(), requested, mending) : List.of(localCheck(requested, mending));
-        asked = call.query().text("compare").equals("false") ? List.of() : asked;
-        List<Future<NetworkHealth>> responses = ParallelQueries.queryAll(asked, NodeCheck::check, TIMEOUT);
+        List<NodeCheck> checks =
+                state.isPresent() ? swarmChecks(state.get(), requested, repair) : List.of(localCheck(requested, repair));
+        checks = call.query().text("compare").equals("false") ? List.of() : checks;
+        List<Future<NetworkHealth>> responses = ParallelQueries.queryAll(checks, NodeCheck::check, TIMEOUT);
         Map<String, String> cutOff = state.map(Problems::dataPathFailures).orElse(Map.of());
-        for (int at = 0; at < asked.size(); at++) {
+        for (int i = 0; i < checks.size(); i++) {
             ObjectNode node = nodes.addObject();
-            putNodeResult(node, asked.get(at), responses.get(at));
-            Optional.ofNullable(cutOff.get(asked.get(at).id())).ifPresent(node.withArrayProperty("Problems")::add);
+            putNodeResult(node, checks.get(i), responses.get(i));
+            Optional.ofNullable(cutOff.get(checks.get(i).id())).ifPresent(node.withArrayProperty("Problems")::add);
         }
         if (local.isOpenRouter()) {
             response.put("OpenRouter", true);
@@ -78,7 +78,7 @@ public final class NetworkHealthCalls {
         JsonBodies.respondJson(call, 200, response);
     }
 
-    private List<NodeCheck> swarmChecks(View state, List<String> requested, boolean mending) {
+    private List<NodeCheck> swarmChecks(View state, List<String> requested, boolean repair) {
         List<Node> nodes = new ArrayList<>();
         for (String name : requested) {
             nodes.add(
@@ -91,11 +91,11 @@ public final class NetworkHealthCalls {
                         .map(node -> new NodeCheck(
                                 node.id().value(),
                                 node.hostname(),
-                                () -> node.id().equals(self) ? local.health(mending) : others.examine(node, mending)))
+                                () -> node.id().equals(self) ? local.health(repair) : others.examine(node, repair)))
                         .toList();
     }
 
-    private NodeCheck localCheck(List<String> requested, boolean mending) throws IOException {
+    private NodeCheck localCheck(List<String> requested, boolean repair) throws IOException {
         String id = swarm.membership().nodeId();
         String hostname = HostFacts.read().hostname();
         List<String> names = List.of("self", id, hostname);
@@ -105,12 +105,12 @@ public final class NetworkHealthCalls {
                         503, "only a manager can check node %s: run this command on a manager".formatted(name));
             }
         }
-        return new NodeCheck(id, hostname, () -> local.health(mending));
+        return new NodeCheck(id, hostname, () -> local.health(repair));
     }
 
-    private static void putNodeResult(ObjectNode node, NodeCheck asked, Future<NetworkHealth> response)
+    private static void putNodeResult(ObjectNode node, NodeCheck check, Future<NetworkHealth> response)
             throws IOException, InterruptedException {
-        node.put("ID", asked.id()).put("Hostname", asked.hostname());
+        node.put("ID", check.id()).put("Hostname", check.hostname());
         NetworkHealth health = new NetworkHealth(List.of(), List.of());
         String error = "";
         try {
@@ -125,13 +125,13 @@ public final class NetworkHealthCalls {
         }
         node.put("Error", error);
         ArrayNode differences = node.putArray("Differences");
-        for (Deviation each : health.differences()) {
+        for (Deviation deviation : health.differences()) {
             differences
                     .addObject()
-                    .put("Where", each.where())
-                    .put("What", each.what())
-                    .put("Found", each.found())
-                    .put("Wanted", each.wanted());
+                    .put("Where", deviation.where())
+                    .put("What", deviation.what())
+                    .put("Found", deviation.found())
+                    .put("Wanted", deviation.wanted());
         }
         ArrayNode problems = node.putArray("Problems");
         health.problems().forEach(problems::add);

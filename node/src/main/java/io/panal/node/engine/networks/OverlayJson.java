@@ -53,20 +53,20 @@ final class OverlayJson {
     /// How many addresses of its IPv4 subnets are in use on all nodes.
     static List<SubnetUsage> subnetUsage(View view, Network network) {
         return network.allocation().map(Network.Allocation::subnets).orElse(List.of()).stream()
-                .flatMap(each -> Subnet.parse(each.subnet()).map(whole -> usage(view, network, each, whole)).stream())
+                .flatMap(subnet -> Subnet.parse(subnet.subnet()).map(whole -> usage(view, network, subnet, whole)).stream())
                 .toList();
     }
 
-    private static SubnetUsage usage(View view, Network network, Network.Subnet told, Subnet whole) {
-        Subnet part = Subnet.parse(told.ipRange()).orElse(whole);
-        Set<Long> reserved = new HashSet<>(List.of(whole.base(), whole.base() + whole.size() - 1));
-        Subnet.parseAddress(told.gateway()).ifPresent(reserved::add);
-        told.auxiliaryAddresses().values().forEach(text -> Subnet.parseAddress(text).ifPresent(reserved::add));
+    private static SubnetUsage usage(View view, Network network, Network.Subnet config, Subnet subnet) {
+        Subnet ipRange = Subnet.parse(config.ipRange()).orElse(subnet);
+        Set<Long> reserved = new HashSet<>(List.of(subnet.base(), subnet.base() + subnet.size() - 1));
+        Subnet.parseAddress(config.gateway()).ifPresent(reserved::add);
+        config.auxiliaryAddresses().values().forEach(text -> Subnet.parseAddress(text).ifPresent(reserved::add));
         return SubnetUsage.of(
-                told.subnet(),
-                reserved.size() + countAllocatedAddresses(view, network, whole),
-                Integer.SIZE - part.bits(),
-                reserved.stream().filter(part::contains).count() + countAllocatedAddresses(view, network, part));
+                config.subnet(),
+                reserved.size() + countAllocatedAddresses(view, network, subnet),
+                Integer.SIZE - ipRange.bits(),
+                reserved.stream().filter(ipRange::contains).count() + countAllocatedAddresses(view, network, ipRange));
     }
 
     private static long countAllocatedAddresses(View view, Network network, Subnet subnet) {

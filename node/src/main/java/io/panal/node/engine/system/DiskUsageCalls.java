@@ -30,9 +30,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// `/system/df`: disk usage.
 public final class DiskUsageCalls {
-    private static final int WITH_SUMS = 52;
+    private static final int WITH_TOTALS = 52;
     private static final List<String> TYPES = List.of("container", "image", "volume", "build-cache");
-    private static final List<String> ENDED = List.of("created", "exited", "dead");
+    private static final List<String> INACTIVE_STATES = List.of("created", "exited", "dead");
 
     private static final List<BuildCacheDirectory> CACHES = List.of(
             new BuildCacheDirectory("build-caches", "exec.cachemount", true),
@@ -75,39 +75,39 @@ public final class DiskUsageCalls {
     /// @param reclaimableBytes    size of an object if it is unused, otherwise 0
     private record UsageCategory(
             String totalsField, String legacyField, long bytes, Predicate<JsonNode> isActive, ToLongFunction<JsonNode> reclaimableBytes) {
-        void writeTo(ObjectNode node, ArrayNode all, ResponseFormat form) {
+        void writeTo(ObjectNode node, ArrayNode items, ResponseFormat form) {
             if (form.isOlder()) {
-                node.set(legacyField, all);
+                node.set(legacyField, items);
             }
             if (form.hasTotals()) {
-                ObjectNode told = node.putObject(totalsField);
-                told.put("ActiveCount", all.valueStream().filter(isActive).count());
-                told.put("TotalCount", all.size());
-                told.put("TotalSize", bytes);
-                told.put(
+                ObjectNode totals = node.putObject(totalsField);
+                totals.put("ActiveCount", items.valueStream().filter(isActive).count());
+                totals.put("TotalCount", items.size());
+                totals.put("TotalSize", bytes);
+                totals.put(
                         "Reclaimable",
-                        all.valueStream()
+                        items.valueStream()
                                 .filter(isActive.negate())
                                 .mapToLong(reclaimableBytes)
                                 .sum());
                 if (form.isListed()) {
-                    told.set("Items", all);
+                    totals.set("Items", items);
                 }
             }
         }
     }
 
     private void usage(Call call) throws IOException {
-        SystemParameters.Usage asked = call.read(SystemParameters.Usage.class);
-        for (String type : asked.types()) {
+        SystemParameters.Usage parameters = call.read(SystemParameters.Usage.class);
+        for (String type : parameters.types()) {
             if (!TYPES.contains(type)) {
                 throw new HttpRefusal(400, "unknown object type: " + type);
             }
         }
-        List<String> types = asked.types().isEmpty() ? TYPES : asked.types();
-        boolean isOlder = asked.verbose().isEmpty();
-        boolean isListed = !isOlder && Parameters.parseStrictBoolean("verbose", asked.verbose());
-        ResponseFormat form = new ResponseFormat(call.version().isAtLeast(WITH_SUMS), isListed, isOlder);
+        List<String> types = parameters.types().isEmpty() ? TYPES : parameters.types();
+        boolean isOlder = parameters.verbose().isEmpty();
+        boolean isListed = !isOlder && Parameters.parseStrictBoolean("verbose", parameters.verbose());
+        ResponseFormat form = new ResponseFormat(call.version().isAtLeast(WITH_TOTALS), isListed, isOlder);
         ObjectNode node = JsonBodies.object();
         if (types.contains("image")) {
             putImageUsage(call, node, form);
@@ -120,20 +120,20 @@ public final class DiskUsageCalls {
                             "Containers",
                             bytes,
                             DiskUsageCalls::isActive,
-                            one -> one.path("SizeRw").asLong(0))
+                            item -> item.path("SizeRw").asLong(0))
                     .writeTo(node, all, form);
         }
         if (types.contains("volume")) {
             ArrayNode all = volumes();
             long bytes = all.valueStream()
-                    .mapToLong(one -> one.at("/UsageData/Size").asLong(0))
+                    .mapToLong(item -> item.at("/UsageData/Size").asLong(0))
                     .sum();
             new UsageCategory(
                             "VolumeUsage",
                             "Volumes",
                             bytes,
-                            one -> one.at("/UsageData/RefCount").asLong(0) > 0,
-                            one -> one.at("/UsageData/Size").asLong(0))
+                            item -> item.at("/UsageData/RefCount").asLong(0) > 0,
+                            item -> item.at("/UsageData/Size").asLong(0))
                     .writeTo(node, all, form);
         }
         if (types.contains("build-cache")) {
@@ -142,8 +142,8 @@ public final class DiskUsageCalls {
                             "BuildCacheUsage",
                             "BuildCache",
                             totalOfField(all, "Size"),
-                            one -> one.path("InUse").asBoolean(false),
-                            one -> one.path("Size").asLong(0))
+                            item -> item.path("InUse").asBoolean(false),
+                            item -> item.path("Size").asLong(0))
                     .writeTo(node, all, form);
         }
         JsonBodies.respondJson(call, 200, node);
@@ -154,7 +154,7 @@ public final class DiskUsageCalls {
     }
 
     private static boolean isActive(JsonNode container) {
-        return !ENDED.contains(container.path("State").asString(""));
+        return !INACTIVE_STATES.contains(container.path("State").asString(""));
     }
 
     private void putImageUsage(Call call, ObjectNode node, ResponseFormat form) throws IOException {
@@ -162,13 +162,13 @@ public final class DiskUsageCalls {
         ImageDiskUsage space = ImageDiskUsage.of(containers.images());
         ImageUsers users = ImageUsers.of(containers);
         ArrayNode all = JsonBodies.object().putArray("all");
-        for (ImageJson.NamedImage shown : images) {
-            int count = users.containersUsing(shown.image()).size();
-            ObjectNode one = ImageJson.toListEntry(shown, count, Optional.empty())
-                    .put("Size", space.bytesOf(shown.image()))
-                    .put("SharedSize", space.sharedBytesOf(shown.image()));
-            LegacyImageJson.adaptListEntry(one, call.version());
-            all.add(one.put("Containers", count));
+        for (ImageJson.NamedImage image : images) {
+            int count = users.containersUsing(image.image()).size();
+            ObjectNode entry = ImageJson.toListEntry(image, count, Optional.empty())
+                    .put("Size", space.bytesOf(image.image()))
+                    .put("SharedSize", space.sharedBytesOf(image.image()));
+            LegacyImageJson.adaptListEntry(entry, call.version());
+            all.add(entry.put("Containers", count));
         }
         if (form.isOlder()) {
             node.put("LayersSize", space.bytes());
@@ -177,9 +177,9 @@ public final class DiskUsageCalls {
                         "ImageUsage",
                         "Images",
                         space.bytes(),
-                        one -> one.path("Containers").asLong(0) > 0,
-                        one -> one.path("Size").asLong(0)
-                                - one.path("SharedSize").asLong(0))
+                        entry -> entry.path("Containers").asLong(0) > 0,
+                        entry -> entry.path("Size").asLong(0)
+                                - entry.path("SharedSize").asLong(0))
                 .writeTo(node, all, form);
     }
 

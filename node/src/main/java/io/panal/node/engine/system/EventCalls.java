@@ -25,13 +25,13 @@ import java.util.stream.Stream;
 public final class EventCalls {
     private static final List<String> TYPES =
             List.of("config", "container", "image", "network", "node", "secret", "service", "volume");
-    private static final long LOOK_UP_MILLIS = 1000;
-    private static final int WITH_NEW_IMAGES = 46;
+    private static final long POLL_INTERVAL_MILLIS = 1000;
+    private static final int WITH_IMAGE_CREATE_EVENTS = 46;
     private static final int WITHOUT_OLD_FIELDS = 52;
-    private static final String LINES = "application/x-ndjson";
-    private static final String SEQUENCE = "application/json-seq";
+    private static final String NDJSON_TYPE = "application/x-ndjson";
+    private static final String JSON_SEQUENCE_TYPE = "application/json-seq";
     /// First character of each record in a JSON sequence (RFC 7464).
-    private static final String RECORD = "\u001e";
+    private static final String RECORD_SEPARATOR = "\u001e";
 
     private final EventFeed feed;
     private final Clock clock;
@@ -75,7 +75,7 @@ public final class EventCalls {
     /// Writes events in the format that the client wants.
     private record EventWriter(Call call, OutputStream out) {
         void write(EngineEvent event) throws IOException {
-            String begin = negotiateMediaType(call).equals(SEQUENCE) ? RECORD : "";
+            String begin = negotiateMediaType(call).equals(JSON_SEQUENCE_TYPE) ? RECORD_SEPARATOR : "";
             String json = event.json(!call.version().isAtLeast(WITHOUT_OLD_FIELDS));
             out.write((begin + json + "\n").getBytes(StandardCharsets.UTF_8));
             out.flush();
@@ -86,15 +86,15 @@ public final class EventCalls {
     private static String negotiateMediaType(Call call) {
         String accepted = call.exchange().header("Accept").orElse("");
         return Stream.of(accepted.split(","))
-                .map(each -> each.split(";", 2)[0].strip().toLowerCase(Locale.ROOT))
-                .filter(each -> each.equals(LINES) || each.equals(SEQUENCE))
+                .map(entry -> entry.split(";", 2)[0].strip().toLowerCase(Locale.ROOT))
+                .filter(mediaType -> mediaType.equals(NDJSON_TYPE) || mediaType.equals(JSON_SEQUENCE_TYPE))
                 .findFirst()
                 .orElse(Exchange.JSON);
     }
 
     /// Whether this version of the API has events of this kind.
     private static boolean existsInApiVersion(EngineEvent event, ApiVersion version) {
-        return version.isAtLeast(WITH_NEW_IMAGES)
+        return version.isAtLeast(WITH_IMAGE_CREATE_EVENTS)
                 || !event.type().equals("image")
                 || !event.action().equals("create");
     }
@@ -105,7 +105,7 @@ public final class EventCalls {
             if (listener.hasOverflowed()) {
                 throw new IOException("the client read its events too slowly: some are lost");
             }
-            EngineEvent event = listener.next(LOOK_UP_MILLIS);
+            EngineEvent event = listener.next(POLL_INTERVAL_MILLIS);
             boolean over = until.filter(end -> clock.instant().isAfter(end)).isPresent();
             if (event == null && over) {
                 return;

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /// Metrics of this host: dockerd's (observed with 28.5), the usual ones of Prometheus clients, and our own.
 public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed events) {
-    private static final Path PROCESS = Path.of("/proc/self");
+    private static final Path PROC_SELF = Path.of("/proc/self");
 
     void write(Exposition out) throws IOException {
         writeEngineMetrics(out);
@@ -49,9 +49,9 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
 
     private void writeContainerMetrics(Exposition out) {
         List<Container> all = host.containers().list();
-        long running = all.stream().filter(each -> each.state().isRunning()).count();
+        long running = all.stream().filter(container -> container.state().isRunning()).count();
         long paused = all.stream()
-                .filter(each -> each.state() instanceof ContainerState.Running state && state.paused())
+                .filter(container -> container.state() instanceof ContainerState.Running state && state.paused())
                 .count();
         out.family(Metric.ENGINE_DAEMON_CONTAINER_STATES_CONTAINERS)
                 .sample(Map.of("state", "paused"), paused)
@@ -68,12 +68,12 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
     }
 
     private static void writeProcessMetrics(Exposition out) throws IOException {
-        List<String> status = Files.readAllLines(PROCESS.resolve("status"));
+        List<String> status = Files.readAllLines(PROC_SELF.resolve("status"));
         ProcessHandle.Info self = ProcessHandle.current().info();
         out.value(
                 Metric.PROCESS_CPU_SECONDS_TOTAL,
                 self.totalCpuDuration().map(time -> time.toNanos() / 1e9).orElse(0.0));
-        try (Stream<Path> open = Files.list(PROCESS.resolve("fd"))) {
+        try (Stream<Path> open = Files.list(PROC_SELF.resolve("fd"))) {
             out.value(Metric.PROCESS_OPEN_FDS, open.count());
         }
         out.value(Metric.PROCESS_RESIDENT_MEMORY_BYTES, statusFieldBytes(status, "VmRSS"));

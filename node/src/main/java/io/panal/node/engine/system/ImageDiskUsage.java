@@ -45,9 +45,9 @@ record ImageDiskUsage(long bytes, Map<String, Map<String, Long>> parts, Map<Stri
         return bytesOfPartsUsedBy(image, 2);
     }
 
-    private long bytesOfPartsUsedBy(StoredImage image, int leastUsers) {
+    private long bytesOfPartsUsedBy(StoredImage image, int minImages) {
         return parts.getOrDefault(image.configuration().id(), Map.of()).entrySet().stream()
-                .filter(part -> users.getOrDefault(part.getKey(), 0) >= leastUsers)
+                .filter(part -> users.getOrDefault(part.getKey(), 0) >= minImages)
                 .mapToLong(Map.Entry::getValue)
                 .sum();
     }

@@ -35,7 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// `/info`.
 public final class InfoCalls {
-    private static final String HUB = "https://index.docker.io/v1/";
+    private static final String DOCKER_HUB_INDEX_URL = "https://index.docker.io/v1/";
 
     private final EngineFacts facts;
     private final Swarm swarm;
@@ -66,7 +66,7 @@ public final class InfoCalls {
         node.put("Driver", "overlayfs");
         node.putArray("DriverStatus").addArray().add("driver-type").add("io.containerd.snapshotter.v1");
         putPlugins(node.putObject("Plugins"));
-        for (String able : List.of(
+        for (String feature : List.of(
                 "MemoryLimit",
                 "SwapLimit",
                 "CpuCfsPeriod",
@@ -76,7 +76,7 @@ public final class InfoCalls {
                 "PidsLimit",
                 "IPv4Forwarding",
                 "OomKillDisable")) {
-            node.put(able, true);
+            node.put(feature, true);
         }
         node.put("Debug", false);
         node.put("NFd", openFiles());
@@ -132,10 +132,10 @@ public final class InfoCalls {
             node.withObjectProperty("Swarm").putArray("Warnings").add(problem);
         });
         swarm.waitReason()
-                .filter(what -> !node.path("Swarm").path("Error").asString("").contains(what))
-                .ifPresent(what -> {
-                    warnings.add(what);
-                    node.withObjectProperty("Swarm").put("WaitsFor", what);
+                .filter(waitReason -> !node.path("Swarm").path("Error").asString("").contains(waitReason))
+                .ifPresent(waitReason -> {
+                    warnings.add(waitReason);
+                    node.withObjectProperty("Swarm").put("WaitsFor", waitReason);
                 });
         KernelVersion.ofHost().findWarning().ifPresent(warnings::add);
         warnings.addAll(networks.problems());
@@ -143,8 +143,8 @@ public final class InfoCalls {
         if (warnings.isEmpty()) {
             node.putNull("Warnings");
         } else {
-            ArrayNode shown = node.putArray("Warnings");
-            warnings.forEach(warning -> shown.add("WARNING: " + warning));
+            ArrayNode array = node.putArray("Warnings");
+            warnings.forEach(warning -> array.add("WARNING: " + warning));
         }
     }
 
@@ -171,12 +171,12 @@ public final class InfoCalls {
     }
 
     private static void putPlugins(ObjectNode node) {
-        node.putArray("Volume").add(Drivers.OF_VOLUMES);
+        node.putArray("Volume").add(Drivers.VOLUME_DRIVER);
         ArrayNode network = node.putArray("Network");
         List.of("bridge", "host", "ipvlan", "macvlan", "null", "overlay").forEach(network::add);
         node.putNull("Authorization");
         ArrayNode drivers = node.putArray("Log");
-        Drivers.OF_LOGS.forEach(drivers::add);
+        Drivers.LOG_DRIVERS.forEach(drivers::add);
     }
 
     private void putHostAndSettings(ObjectNode node, HostFacts host) {
@@ -185,7 +185,7 @@ public final class InfoCalls {
         node.put("OSVersion", host.systemVersion());
         node.put("OSType", "linux");
         node.put("Architecture", HostFacts.machine());
-        node.put("IndexServerAddress", HUB);
+        node.put("IndexServerAddress", DOCKER_HUB_INDEX_URL);
         ObjectNode registries = node.putObject("RegistryConfig");
         ArrayNode ranges = registries.putArray("InsecureRegistryCIDRs");
         EngineFacts.Settings settings = facts.settings().get();

@@ -21,8 +21,8 @@ public final class MetricCalls {
     private final HostMetrics host;
     private final SwarmMetrics swarm;
     private final Diagnosis.Source health;
-    private Optional<Diagnosis> last = Optional.empty();
-    private Deadline reused = Deadline.after(Duration.ZERO);
+    private Optional<Diagnosis> cachedDiagnosis = Optional.empty();
+    private Deadline cacheExpiry = Deadline.after(Duration.ZERO);
 
     public MetricCalls(HostMetrics host, SwarmMetrics swarm, Diagnosis.Source health) {
         this.host = host;
@@ -40,8 +40,8 @@ public final class MetricCalls {
                 .on("POST", "/panal/alerts/{name}/test", this::testAlert);
     }
 
-    private void addPublicRoutes(Router router, boolean isStranger) {
-        router.on("GET", "/metrics", this::metrics).on("GET", "/healthz", call -> health(call, isStranger));
+    private void addPublicRoutes(Router router, boolean isUntrusted) {
+        router.on("GET", "/metrics", this::metrics).on("GET", "/healthz", call -> health(call, isUntrusted));
     }
 
     /// Answers only these two paths, for an address that others in the network may reach.
@@ -56,21 +56,21 @@ public final class MetricCalls {
         host.write(out);
         swarm.write(out);
         writeProblemMetrics(recentDiagnosis(), out);
-        call.exchange().respond(200, Exposition.TYPE, out.text().getBytes(StandardCharsets.UTF_8));
+        call.exchange().respond(200, Exposition.CONTENT_TYPE, out.text().getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void writeProblemMetrics(Diagnosis found, Exposition out) {
+    private static void writeProblemMetrics(Diagnosis diagnosis, Exposition out) {
         Exposition.Family counts = out.family(Metric.PANAL_PROBLEMS);
         for (Condition.Severity severity : Condition.Severity.values()) {
             counts.sample(
                     Map.of("severity", severity.word()),
-                    found.problems().stream()
+                    diagnosis.problems().stream()
                             .filter(problem -> problem.severity() == severity)
                             .count());
         }
-        Exposition.Family each = out.family(Metric.PANAL_PROBLEM_SINCE_SECONDS);
-        found.problems()
-                .forEach(problem -> each.sample(
+        Exposition.Family sinceFamily = out.family(Metric.PANAL_PROBLEM_SINCE_SECONDS);
+        diagnosis.problems()
+                .forEach(problem -> sinceFamily.sample(
                         Map.of(
                                 "problem",
                                 problem.id(),
@@ -83,38 +83,38 @@ public final class MetricCalls {
                                 "follows",
                                 problem.follows(),
                                 "scope",
-                                found.scope()),
+                                diagnosis.scope()),
                         problem.since().getEpochSecond()));
     }
 
     /// Callers without a login get no causes of services, volumes and alerts, which may quote a program's output.
-    private void health(Call call, boolean isStranger) throws IOException, InterruptedException {
-        Diagnosis found = recentDiagnosis();
-        List<String> lines = found.problems().stream()
+    private void health(Call call, boolean isUntrusted) throws IOException, InterruptedException {
+        Diagnosis diagnosis = recentDiagnosis();
+        List<String> lines = diagnosis.problems().stream()
                 .filter(problem -> problem.severity() != Condition.Severity.NOTE)
                 .map(problem -> "%s %s: %s"
                         .formatted(
                                 problem.severity().word(),
                                 problem.kind().word(),
-                                isStranger && !problem.object().type().equals("node")
+                                isUntrusted && !problem.object().type().equals("node")
                                         ? problem.object().displayName()
                                         : problem.cause()))
                 .toList();
-        boolean isWell = call.query().isSet("all") ? lines.isEmpty() : found.isNodeHealthy();
+        boolean isHealthy = call.query().isSet("all") ? lines.isEmpty() : diagnosis.isNodeHealthy();
         call.exchange()
                 .respond(
-                        isWell ? 200 : 503,
+                        isHealthy ? 200 : 503,
                         "text/plain; charset=utf-8",
                         ((lines.isEmpty() ? "ok" : String.join("\n", lines)) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /// Anybody may ask the open routes, and must not keep the leader busy.
     private synchronized Diagnosis recentDiagnosis() throws IOException, InterruptedException {
-        if (reused.isOver()) {
-            last = Optional.of(health.diagnose(last.isEmpty()));
-            reused = Deadline.after(Duration.ofSeconds(1));
+        if (cacheExpiry.isOver()) {
+            cachedDiagnosis = Optional.of(health.diagnose(cachedDiagnosis.isEmpty()));
+            cacheExpiry = Deadline.after(Duration.ofSeconds(1));
         }
-        return last.orElseThrow();
+        return cachedDiagnosis.orElseThrow();
     }
 
     private void testAlert(Call call) throws IOException, InterruptedException {

@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class VersionCalls {
     /// The Docker release with the API version that we serve. Clients compare it with the release that they need:
     /// Testcontainers asks for 1.6, and our own version, which is among the components, is lower.
-    private static final String DOCKERS_RELEASE = "29.0.0";
+    private static final String COMPATIBLE_DOCKER_VERSION = "29.0.0";
 
     private final EngineFacts facts;
     private final Swarm swarm;
@@ -111,7 +111,7 @@ public final class VersionCalls {
         addComponent(components, "Engine", facts.version(), details);
         addComponent(components, "containerd", facts.containerdVersion(), Map.of());
         addComponent(components, "runc", facts.runcVersion(), Map.of());
-        node.put("Version", "%s+panal.%s".formatted(DOCKERS_RELEASE, facts.version()));
+        node.put("Version", "%s+panal.%s".formatted(COMPATIBLE_DOCKER_VERSION, facts.version()));
         node.put("ApiVersion", ApiVersion.NEWEST.toString());
         node.put("MinAPIVersion", ApiVersion.OLDEST.toString());
         node.put("GitCommit", facts.build().commit());
